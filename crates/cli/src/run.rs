@@ -6,6 +6,8 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 use document::Document;
+use document::lint::Rule;
+use document::model::{Fault, FaultKind, Lock, Scenario};
 use document::text::instant;
 use kernel::SimTime;
 use scenario::why::otherwise;
@@ -17,7 +19,7 @@ use crate::CommandOutcome;
 use crate::args::{DetailArg, RunArgs, RunFormat, ThemeArg};
 use crate::fail_on::Findings;
 use crate::link::link_to;
-use crate::output::{Styled, print, write_output};
+use crate::output::{Styled, print, print_warning, write_output};
 use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 use crate::wrap::terminal_columns;
@@ -35,6 +37,11 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
     if matches!(format, RunFormat::Summary | RunFormat::Table | RunFormat::Json | RunFormat::Markdown) {
         run.describe(&document);
     }
+    if matches!(format, RunFormat::Summary | RunFormat::Table) {
+        for warning in [missing_tokens(&document, &scenario), missing_replica(&scenario)].iter().flatten() {
+            print_warning(warning);
+        }
+    }
     let report = told(&document, &run, args, format)?;
     match (format, &args.output) {
         (RunFormat::Summary | RunFormat::Table, None) => {
@@ -50,6 +57,28 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
         eprintln!("warning: {} contains a text table; did you mean --format {meant}?", path.display());
     }
     Ok(args.fail_on.outcome(|| Findings::of_run(&run)))
+}
+
+/// Returns a warning with the lines to write if a fence gets no tokens, although it could.
+fn missing_tokens(document: &Document, scenario: &Scenario) -> Option<String> {
+    let mut findings = document.lint(scenario).into_iter();
+    let finding = findings.find(|finding| finding.rule == Rule::NoToken && !finding.fix.is_empty())?;
+    let fixed = document.edited(&finding.fix).ok()?;
+    let mut warning = finding.problem.message;
+    for change in &finding.fix {
+        let path = change.target();
+        let (table, key) = path.table_and_key();
+        let _ = write!(warning, " In `{table}`, write `{key} = {}`.", fixed.at(&path)?);
+    }
+    Some(warning)
+}
+
+/// Returns a warning with the line to write if a failover hits a single Redis server.
+fn missing_replica(scenario: &Scenario) -> Option<String> {
+    let is_failover = |fault: &Fault| fault.enabled() && fault.kind() == FaultKind::Failover;
+    let warning = r#"`redis` has no replica, so a failover only stops its server. In `lock`, write `kind = "redis-replicated"`."#;
+    (matches!(scenario.lock, Lock::Redis(_)) && scenario.fault.iter().any(is_failover))
+        .then(|| warning.to_owned())
 }
 
 /// Returns the value of `--format` that the extension of a file suggests.

@@ -33,6 +33,8 @@ pub(crate) struct Finding {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Defect {
     UnknownKey,
+    UnknownStep,
+    MissingKey(&'static str),
     WrongType,
     Other,
 }

@@ -231,13 +231,21 @@ impl Checker<'_> {
         if lock.has_failover() {
             return;
         }
+        let crash = |node: &str| format!("use the kind `crash` with `on = \"{node}\"`");
         let (message, hint) = match lock.nodes().first() {
             Some(node) => (
                 format!(
                     "`{}` has no failover: its servers are independent, and none leads",
                     lock.kind().name
                 ),
-                format!("use the kind `crash` with `on = \"{node}\"`"),
+                if matches!(lock, Lock::Redis(_) | Lock::Redlock(_)) {
+                    format!(
+                        "for a primary with replicas, give the lock `kind = \"redis-replicated\"`; to stop one server, {}",
+                        crash(node)
+                    )
+                } else {
+                    crash(node)
+                },
             ),
             None => {
                 ("there is no lock service that could fail over".to_owned(), "remove the fault".to_owned())

@@ -48,7 +48,10 @@ impl Checker<'_> {
                 _ => format!("{least} to {most} nodes"),
             };
             let message = format!("{} needs {wanted}, not {count}", kind.name);
-            self.report(location.key("nodes"), message);
+            let wants_replicas = count > most && matches!(self.raw.lock, Lock::Redis(_));
+            let hint = wants_replicas
+                .then(|| r#"write `kind = "redis-replicated"` or `kind = "redlock"`"#.to_owned());
+            self.report_with_hint(location.key("nodes"), message, hint);
         }
     }
 

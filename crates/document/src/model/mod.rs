@@ -54,7 +54,8 @@ use crate::values::duration::{Dur, SignedDur};
 pub struct Scenario {
     /// Version of the document format. Must be 1.
     pub version: u32,
-    /// Title, at most 200 characters.
+    /// Title, at most 200 characters. Default: "Untitled scenario".
+    #[serde(default = "untitled")]
     pub title: String,
     /// Description in a few sentences, at most 4,000 characters.
     #[serde(default)]
@@ -205,6 +206,9 @@ impl Scenario {
     }
 }
 
+fn untitled() -> String {
+    "Untitled scenario".to_owned()
+}
 const fn one() -> u64 {
     1
 }

@@ -61,7 +61,7 @@ pub struct Worker {
     /// Chubby, a fiftieth of the lease.
     #[serde(default)]
     pub margin: Option<Dur>,
-    /// Renewal of the lease by the client library.
+    /// Renewal of the lease by the client library. A duration such as "3s" is short for `{ every = "3s" }`.
     #[serde(default)]
     pub renew: Option<Renew>,
     /// Method of waiting for a held lock. Workers of one etcd lock must either all use "queue" or

@@ -1,7 +1,7 @@
 //! Chooses the variant of an enum for a value.
 
 use super::{PathRef, Read, Reader, is_compound};
-use crate::base::{choice_hint, hint, list, nearest};
+use crate::base::{Defect, Finding, choice_hint, hint, list, nearest};
 use crate::syntax::value::{Table, Value};
 
 /// Keys of steps that are not the action of a step.
@@ -102,11 +102,14 @@ impl Reader<'_> {
             None => {
                 self.report(format!("a step needs an action: {}", list(variants, "or")), None);
             }
-            Some(odd) => self.report_at(
-                PathRef::Key(&self.path, odd).location(),
-                format!("unknown step `{odd}`"),
-                hint(odd, variants.iter().copied()),
-            ),
+            Some(odd) => {
+                self.invalid.set(true);
+                self.diagnostics.push(Finding {
+                    defect: Defect::UnknownStep,
+                    hint: hint(odd, variants.iter().copied()),
+                    ..PathRef::Key(&self.path, odd).location().finding(format!("unknown step `{odd}`"))
+                });
+            }
         }
     }
 

@@ -54,7 +54,7 @@ impl<'r> Fields<'r> {
     fn value(&self, key: &str) -> Option<&'r Value> {
         self.table?.get(key)
     }
-    fn check_required(&mut self, key: &str, is_missing: bool, is_invalid: bool) {
+    fn check_required(&mut self, key: &'static str, is_missing: bool, is_invalid: bool) {
         if self.is_incomplete || !(is_missing || is_invalid) {
             return;
         }
@@ -62,8 +62,11 @@ impl<'r> Fields<'r> {
         if is_missing && self.table.is_some() {
             let is_empty =
                 matches!(self.parent.path, PathRef::Root) && self.table.is_some_and(Table::is_empty);
-            self.parent
-                .report(format!("missing key `{key}`"), is_empty.then(|| "the document is empty".to_owned()));
+            self.parent.diagnostics.push(Finding {
+                defect: Defect::MissingKey(key),
+                hint: is_empty.then(|| "the document is empty".to_owned()),
+                ..self.parent.path.location().finding(format!("missing key `{key}`"))
+            });
         }
         self.parent.invalid.set(true);
     }

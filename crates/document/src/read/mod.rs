@@ -217,15 +217,12 @@ impl<'r> Reader<'r> {
         if is_compound(value) && self.is_too_deep() {
             return;
         }
-        let is_renewal_switch = matches!(self.path, PathRef::Key(_, "renew"))
-            && matches!(value, Value::Boolean(false) | Value::String(_));
-        let hint = is_renewal_switch.then(|| "to turn renewal off, write `{ automatic = false }`".to_owned());
         let message = format!("expected {what}, found {}", values::words(value));
         self.invalid.set(true);
         self.diagnostics.push(Finding {
             location: self.path.location(),
             message,
-            hint,
+            hint: None,
             defect: Defect::WrongType,
         });
     }

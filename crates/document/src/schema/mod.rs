@@ -33,7 +33,17 @@ pub fn schema() -> Value {
         limit(&mut schema, owner, property, &limits);
     }
     allow_never(&mut schema);
+    allow_short_renew(&mut schema);
     schema
+}
+
+/// Lets a worker's `renew` be a duration.
+fn allow_short_renew(schema: &mut Value) {
+    if let Value::Object(renew) = &mut schema["$defs"]["Worker"]["properties"]["renew"]
+        && let Some(table) = renew.shift_remove("$ref")
+    {
+        renew.insert("anyOf".to_owned(), json!([{ "$ref": table }, { "$ref": "#/$defs/Duration" }]));
+    }
 }
 
 /// Lets the `ttl` of the kinds that can do without expiry be "never".

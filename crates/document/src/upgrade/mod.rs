@@ -1,4 +1,4 @@
-//! Translates the keys and values of earlier releases (docs/formats/compatibility.md).
+//! Translates the keys and values of earlier releases (docs/formats/compatibility.md), and the short form of `renew`.
 //!
 //! Every text, path and value passes through this module on its way into a [`Document`], so the tree
 //! of values has only current names. The text stays as it was written until the document is edited.
@@ -12,6 +12,7 @@ use self::names::Place;
 use crate::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
 use crate::document::Document;
 use crate::syntax::value::{Table, Value, name_of};
+use crate::values::duration::Dur;
 
 impl Document {
     /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are.
@@ -65,6 +66,9 @@ impl Translator<'_> {
     fn value(&mut self, value: &Value, place: Place) -> Value {
         match value {
             _ if place == Place::Other => value.clone(),
+            _ if place == Place::Renew && is_duration(value) => {
+                Value::Table([("every".to_owned(), value.clone())].into_iter().collect())
+            }
             Value::String(text) => Value::String(place.current_value(text).unwrap_or_else(|| text.clone())),
             Value::Array(items) => {
                 let item = |(index, item)| {
@@ -103,6 +107,10 @@ impl Translator<'_> {
         self.location.0.pop();
         value
     }
+}
+
+fn is_duration(value: &Value) -> bool {
+    *value == Value::Integer(0) || value.as_str().is_some_and(|text| text.trim().parse::<Dur>().is_ok())
 }
 
 /// Returns a path with current names, and the place to which it leads.

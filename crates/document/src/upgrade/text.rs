@@ -9,7 +9,7 @@ use toml::de::{DeTable, DeValue};
 use crate::syntax::source::{Source, entries, key_text, offset_in};
 use crate::syntax::value::Value;
 
-/// Returns the text of `old` with the names of `new`. Both trees have the same shape and order.
+/// Returns the text of `old` with the names of `new`. Both trees have the same order. A short form stays as it is.
 pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {
     let mut renamer = Renamer { text: &source.text, changes: Vec::new() };
     if !source.is_json {

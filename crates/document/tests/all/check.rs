@@ -156,7 +156,11 @@ fn a_lock_service_takes_what_its_kind_takes() {
         ("lock.retry", "9s"),
         "lock.retry: client-go requires a RenewDeadline of more than 10.8s (1.2 times RetryPeriod), but it is 6.666s; use a longer `renew_deadline` or a shorter `retry`",
     );
-    refused("redis", ("lock.nodes", "[\"n1\", \"n2\"]"), "lock.nodes: redis needs one node, not 2");
+    refused(
+        "redis",
+        ("lock.nodes", "[\"n1\", \"n2\"]"),
+        r#"lock.nodes: redis needs one node, not 2; write `kind = "redis-replicated"` or `kind = "redlock"`"#,
+    );
     refused(
         "redis-replicated",
         ("lock.wait", "9"),

@@ -6,6 +6,7 @@ mod changes;
 mod check;
 mod edit;
 mod form;
+mod guesses;
 mod help;
 mod lesson;
 mod paths;

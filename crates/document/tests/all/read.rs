@@ -221,7 +221,12 @@ fn values_of_the_wrong_kind_are_told() {
         "line 16, lock.nodes: expected a list, found \"n1\"",
     );
     check("[[host]]", "[[host.x]]", "line 10, host: expected a list, found a table");
-    check("renew = {", "renew = 3 # {", "line 26, worker.A.renew: expected a table, found 3");
+    check(
+        "renew = {",
+        "renew = 3 # {",
+        "line 26, worker.A.renew: expected a table, found 3; write an interval, as in `renew = \"3s\"`; \
+         to turn renewal off, write `{ automatic = false }`",
+    );
     check("on = \"A\"", "on = true", "line 52, fault.gc.on: expected a string, found true");
     check(
         "{ poll = \"1s\" }",

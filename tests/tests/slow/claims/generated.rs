@@ -45,7 +45,10 @@ fn alternatives(schema: &Value) -> &[Value] {
 /// Returns the path and the schema of each key of a table, and of the tables in it that require no key.
 fn keys(path: &str, table: &'static Value) -> Vec<(String, &'static Value)> {
     let properties = table["properties"].as_object().into_iter().flatten();
-    let of_key = |(key, schema): (&String, &'static Value)| match reference(schema).map(definition) {
+    // A table comes before its short form.
+    let long_form = |schema: &'static Value| alternatives(schema).first().unwrap_or(schema);
+    let of_key = |(key, schema): (&String, &'static Value)| match reference(long_form(schema)).map(definition)
+    {
         Some(inner) if inner["properties"].is_object() && inner["required"].is_null() => {
             keys(&format!("{path}.{key}"), inner)
         }

@@ -1,8 +1,8 @@
 //! Replaces the hints of unknown keys and kinds where the whole document tells what was meant.
 
-use super::kinds;
 use super::products::Catalogue;
 use super::settings::Place;
+use super::{guesses, kinds};
 use crate::base::{Defect, Finding, Location, Segment, nearest, plain};
 use crate::model::Scenario;
 use crate::read::completions;
@@ -41,6 +41,9 @@ fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option
         .iter()
         .filter_map(|step| if let Segment::Key(key) = step { Some(key.as_str()) } else { None })
         .collect();
+    if let Some(hint) = guesses::line_to_write(&place, &keys, value, finding.defect) {
+        return Some(hint);
+    }
     if finding.defect == Defect::UnknownKey {
         return key_hint(catalogue, &place, &keys, value);
     }

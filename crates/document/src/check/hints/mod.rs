@@ -1,6 +1,7 @@
 //! Hints that need the whole document, or the names that products use.
 
 mod findings;
+mod guesses;
 mod kinds;
 mod products;
 mod settings;
