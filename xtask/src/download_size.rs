@@ -2,14 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
-use flate2::Compression;
-use flate2::write::GzEncoder;
 
-use crate::log;
+use crate::{compress, log};
 
 /// Maximum compressed size of the whole page. It is a budget, which does not follow the real size.
 const LIMIT_BYTES: usize = 1_950_000;
@@ -107,10 +104,7 @@ fn measure(dir: &Path, files: &mut BTreeMap<PathBuf, Size>) -> Result<()> {
 }
 
 fn sizes(bytes: &[u8]) -> Result<Size> {
-    let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
-    gzip.write_all(bytes)?;
-    let mut brotli = Vec::new();
     // Quality 9 takes a tenth of the time of quality 11; the result is an eighth larger.
-    brotli::CompressorWriter::new(&mut brotli, 4096, 9, 22).write_all(bytes)?;
-    Ok(Size { files: 1, raw: bytes.len(), gzip: gzip.finish()?.len(), brotli: brotli.len() })
+    let brotli = compress::brotli(bytes, 9)?;
+    Ok(Size { files: 1, raw: bytes.len(), gzip: compress::gzip(bytes)?.len(), brotli: brotli.len() })
 }

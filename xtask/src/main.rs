@@ -3,6 +3,7 @@
 mod artifacts;
 mod bench;
 mod book;
+mod compress;
 mod conformance;
 mod crates;
 mod dist;
@@ -142,6 +143,7 @@ fn run() -> Result<ExitCode> {
             let toolbox = setup::ensure(&project, &Tool::PAGE)?;
             page::build(&project, &toolbox)?;
             download_size::report(&project.dist())?;
+            compress::program(&project.dist())?;
         }
         Task::Dist => dist::build(&project, &setup::ensure(&project, &Tool::DIST)?)?,
         Task::Docs { serve } => {

@@ -8,7 +8,7 @@ use crate::site::Site;
 
 /// Opens an article with a frame that ends below the screen, and waits for an element in that frame.
 async fn embed(page: &Page, address: &str, css: &str) {
-    page.client.goto(&format!("{}docs/index.html", page.address)).await.expect("the page is served");
+    page.client.goto(&format!("{}docs/index.htm", page.address)).await.expect("the page is served");
     let article =
         "document.body.innerHTML = '<iframe width=700 height=800 style=\"margin: 500px 0\"></iframe>';
         document.querySelector('iframe').src = arguments[0]";

@@ -103,7 +103,7 @@ async fn file(site: &Site, path: &str) -> Option<(&'static str, Vec<u8>)> {
         return None;
     }
     let kind = match path.extension()?.to_str()? {
-        "html" => "text/html; charset=utf-8",
+        "html" | "htm" => "text/html; charset=utf-8",
         "js" => "text/javascript",
         "wasm" => "application/wasm",
         "css" => "text/css",
