@@ -207,3 +207,17 @@ fn the_keyboard_is_enough() {
         visitor.needs_at_most(2);
     });
 }
+
+/// A page that is served over plain HTTP has no `navigator.clipboard`.
+#[test]
+fn a_visitor_copies_a_link_over_plain_http() {
+    first_visit("first-plain-http", async |visitor| {
+        let page = &visitor.page;
+        let without_clipboard = "delete Navigator.prototype.clipboard;
+            addEventListener('copy', event => window.taken = event.clipboardData.getData('text/plain'))";
+        page.run(without_clipboard, vec![]).await;
+        visitor.click("#export summary").await;
+        visitor.click("#copy-link").await;
+        page.shown("the link", "return window.taken?.includes('#v=1') === true").await;
+    });
+}

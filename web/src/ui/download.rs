@@ -3,9 +3,10 @@
 use crate::ui::timer::after;
 use js_sys::{Array, Reflect};
 use leptos::prelude::{document, window};
+use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
+use web_sys::{Blob, BlobPropertyBag, Event, HtmlAnchorElement, Url};
 
 use crate::ui::format::lower_case;
 
@@ -42,7 +43,33 @@ pub(crate) fn save(blob: &Blob, name: &str) {
 
 /// Copies a text to the clipboard. Returns false if the browser blocks that.
 pub(crate) async fn copied(text: &str) -> bool {
-    has_clipboard() && JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+    if !has_clipboard() {
+        return copy_by_command(text).is_ok_and(|is_done| is_done.is_truthy());
+    }
+    JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+}
+
+/// Copies with `execCommand`, which also works over plain HTTP. The text goes into the event, because selecting it in
+/// a field would move the focus.
+fn copy_by_command(text: &str) -> Result<JsValue, JsValue> {
+    let text = JsValue::from(text);
+    let fill = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+        event.prevent_default();
+        let _ = Reflect::get(&event, &"clipboardData".into())
+            .and_then(|data| call(&data, "setData", &Array::of2(&"text/plain".into(), &text)));
+    });
+    document().add_event_listener_with_callback("copy", fill.as_ref().unchecked_ref())?;
+    let is_done = call(&document(), "execCommand", &Array::of1(&"copy".into()));
+    document().remove_event_listener_with_callback("copy", fill.as_ref().unchecked_ref())?;
+    is_done
+}
+
+fn call(object: &JsValue, method: &str, arguments: &Array) -> Result<JsValue, JsValue> {
+    Reflect::apply(
+        Reflect::get(object, &method.into())?.unchecked_ref::<js_sys::Function>(),
+        object,
+        arguments,
+    )
 }
 
 /// Copies a PNG to the clipboard. Returns false if the browser blocks that.
