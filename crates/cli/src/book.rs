@@ -45,7 +45,7 @@ impl Chapter {
     /// Returns the surroundings of the chapter at `path` in this book.
     fn within(&self, path: &Path) -> Self {
         let folder = path.parent().unwrap_or(path);
-        let from_root = |app: &String| match app.starts_with('/') || app.contains("://") {
+        let from_root = |app: &String| match is_address(app) {
             true => app.clone(),
             false => "../".repeat(folder.components().count()) + app,
         };
@@ -157,6 +157,10 @@ fn fence(line: &str) -> Option<(&str, &str)> {
 fn figure(mut block: Block, chapter: &mut Chapter) -> Result<String, String> {
     let Some(file) = block.option("file").or(block.option("src")) else { return html(&block, chapter) };
     let path = chapter.folder.join(file);
+    if block.option("file").is_none() && is_address(file) && !path.is_file() {
+        // Only the browser can load it, so the figure has no picture until then.
+        return Ok(format!("<fence-post {}src=\"{}\">\n</fence-post>", attributes(&block), attribute(file)));
+    }
     block.source =
         std::fs::read_to_string(&path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     html(&block, chapter).map_err(|why| format!("{}: {why}", path.display()))
@@ -176,10 +180,7 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     let frame = Frame::of(&run.focus);
     let layout = timeline::layout(&Scene::framed(&run, &frame), &Options::for_width(WIDTH));
     let height = layout.height + CONTROLS_HEIGHT;
-    let mut attributes = String::new();
-    for (name, value) in block.options.iter().filter(|(name, _)| name != "file" && name != "src") {
-        let _ = write!(attributes, "{name}=\"{}\" ", attribute(value));
-    }
+    let attributes = attributes(block);
     // A picture would give away what `hide-after` hides.
     let options = SvgOptions { width: WIDTH, ..SvgOptions::default() };
     let picture =
@@ -189,6 +190,20 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     Ok(format!(
         "<fence-post {attributes}height=\"{height:.0}\" document=\"{source}\">\n{picture}</fence-post>"
     ))
+}
+
+/// Returns true for an address that does not depend on the chapter's folder.
+fn is_address(text: &str) -> bool {
+    text.starts_with('/') || text.contains("://")
+}
+
+/// Returns the options of a block, except those that name its scenario.
+fn attributes(block: &Block) -> String {
+    let mut attributes = String::new();
+    for (name, value) in block.options.iter().filter(|(name, _)| name != "file" && name != "src") {
+        let _ = write!(attributes, "{name}=\"{}\" ", attribute(value));
+    }
+    attributes
 }
 
 /// Escapes a text for an HTML attribute, on one line.
@@ -218,6 +233,16 @@ mod tests {
             [2, 1, 0, 0, 2]
         );
         assert!(out.ends_with("</figure>\n\nend\n"));
+    }
+
+    #[test]
+    fn an_address_is_left_to_the_browser() {
+        let with = |option: &str| with_figures(&format!("```fencepost\ncontrol = 'fence'\n{option}\n```\n"));
+        for address in ["/scenarios/a.toml", "https://example.org/a.toml"] {
+            let element = format!("\n<fence-post control=\"fence\" src=\"{address}\">\n</fence-post>\n\n");
+            assert_eq!(with(&format!("src = '{address}'")).unwrap(), element);
+        }
+        assert!(with("src = 'missing.toml'").is_err() && with("file = '/missing.toml'").is_err());
     }
 
     #[test]
