@@ -344,3 +344,24 @@ fn why_and_otherwise_are_told() {
         "{text}"
     );
 }
+
+#[test]
+fn a_warning_has_the_line_that_redis_needs_for_a_fence_or_a_failover() {
+    let warnings = |lock: &str| {
+        let file = crate::common::root().join("tests/scenarios/late-write.toml");
+        let fault = "fault=[{ id = 'f', kind = 'failover', at = '1s' }]";
+        crate::common::fencepost(&[
+            "run",
+            file.to_str().unwrap(),
+            "--set",
+            fault,
+            "--set",
+            &format!("lock={{ {lock} }}"),
+        ])
+        .stderr
+    };
+    let lines = [r#"kind = "redis-replicated""#, r#"token = "counter""#];
+    let of_redis = warnings("kind = 'redis'");
+    assert!(lines.iter().all(|line| of_redis.contains(line)), "{of_redis}");
+    assert_eq!(warnings(&lines.join(", ")), "");
+}

@@ -1,6 +1,6 @@
 //! Tests of searches that end without an answer.
 
-use crate::common::{fencepost, root};
+use crate::common::{fencepost, good, root};
 
 fn too_long() -> String {
     root().join("tests/answers/stopped-run-is-safe.toml").display().to_string()
@@ -37,4 +37,10 @@ fn a_signal_ends_a_search_with_a_report() {
         assert!(String::from_utf8_lossy(&output.stdout).contains("The search was interrupted."));
         assert_eq!(output.status.code(), Some(3));
     }
+}
+
+#[test]
+fn no_single_fault_damages_the_example_of_the_readme() {
+    let file = root().join("tests/scenarios/late-write.toml");
+    good(&["search", file.to_str().unwrap(), "--faults", "1", "--fail-on", "damage"]);
 }

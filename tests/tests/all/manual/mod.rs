@@ -2,5 +2,6 @@
 
 mod docs;
 pub(crate) mod essay;
+mod first_scenario;
 mod lock_keys;
 pub(crate) mod product_tables;
