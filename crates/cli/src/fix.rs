@@ -48,13 +48,14 @@ fn result(mut search: FixSearch) -> Result<Fixes> {
     Ok(search.result())
 }
 
-/// Returns the first remedies for the scenario with these changes, one in a line.
+/// Returns the first remedy of each purpose for the scenario with these changes.
 fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<String> {
     changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
     let fixes = result(FixSearch::of(&document)?)?;
     let mut out = String::new();
-    for fix in fixes.fixes.iter().take(Fixes::FIRST) {
-        out += &item("- ", &fixes.lines_of(fix).heading);
+    for fix in Purpose::ALL.iter().filter_map(|purpose| fixes.recommended(*purpose).next()) {
+        let RemedyLines { heading, limit, .. } = fixes.lines_of(fix);
+        out += &(item("- ", &heading) + &item("  ", &limit));
     }
     Ok(if out.is_empty() { out } else { format!("Remedies in that case:\n{out}") })
 }
@@ -70,7 +71,7 @@ fn changed_lines(document: &Document, fix: &Fix) -> String {
     out
 }
 
-/// Returns the best remedy for each purpose with its code, and the names of the others.
+/// Returns the best remedy for each purpose with its code, and the next ones with their limits.
 fn summary(document: &Document, fixes: &Fixes) -> String {
     if fixes.fixes.is_empty() {
         let last = "--all shows what was tried.".to_owned();
@@ -79,13 +80,16 @@ fn summary(document: &Document, fixes: &Fixes) -> String {
     }
     let mut out = paragraph(&fixes.headline()) + "\n";
     for purpose in Purpose::ALL {
-        let mut all = fixes.with_purpose(*purpose);
+        let mut all = fixes.recommended(*purpose);
         let Some(best) = all.next() else { continue };
         let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(best);
         let _ = write!(out, "{}\n{}", purpose.heading(), item(" * ", &heading));
         out.extend([effect, price, limit].map(|line| item("   ", &line)));
         out += &instructions(document, fixes, best);
-        out.extend(all.map(|other| item(" * Or: ", &fixes.lines_of(other).heading)));
+        for other in all {
+            let RemedyLines { heading, limit, .. } = fixes.lines_of(other);
+            out += &(item(" * Or: ", &heading) + &item("   ", &limit));
+        }
         out.push('\n');
     }
     for sentence in &fixes.caveats() {
@@ -123,7 +127,7 @@ fn table(document: &Document, fixes: &Fixes) -> String {
     let mut out = paragraph(&fixes.findings()) + "\n";
     for (index, fix) in fixes.fixes.iter().enumerate() {
         out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
-        for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
+        for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.lines_of(fix).limit] {
             out += &item("   ", &line);
         }
         let _ = writeln!(

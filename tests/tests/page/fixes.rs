@@ -28,6 +28,9 @@ fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
             [visible("#fixes li").await, visible("#fixes .effect").await, visible("#fixes-evidence").await],
             [all, 2, 0]
         );
+        assert_eq!([visible("#fixes .limit").await, visible("#fixes .main").await], [all, 2]);
+        page.click("#fixes .alternative summary").await;
+        assert_eq!(visible("#fixes .main").await, 3);
         page.click("#fixes-more").await;
         assert_eq!([visible("#fixes .effect").await, visible("#fixes-evidence").await], [all, 1]);
         assert_eq!(findings(&page).await, [""; 0]);

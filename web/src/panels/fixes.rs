@@ -8,7 +8,7 @@ use crate::panels::assumptions::AssumptionList;
 use crate::panels::code::SettingsText;
 use crate::state::compare::Compare;
 use crate::state::fixes::{FixFinder, other_changes};
-use crate::state::search::FixRow;
+use crate::state::search::{CodeSample, FixRow};
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 
@@ -77,16 +77,16 @@ fn Row(fix: FixRow, is_alternative: bool, is_open: RwSignal<bool>) -> impl IntoV
         precondition,
         samples,
         lines: [effect, price, limit],
-        details: [full_effect, full_limit],
+        details,
         snippets,
         is_complete,
-        changed_lines,
         risk,
         document,
     } = fix;
-    let either =
-        |short: String, full: String| move || if is_open.get() { full.clone() } else { short.clone() };
-    let sample = |(place, text)| view! { <details class="more"><summary>"Code"</summary><SettingsText place text /></details> };
+    let effect = move || if is_open.get() && !details.is_empty() { details.clone() } else { effect.clone() };
+    let sample = |CodeSample { title, file, text }| {
+        view! { <details class="more"><summary>"Code: "{title}</summary><SettingsText place=file text /></details> }
+    };
     let apply = move |_| finder.apply(&changed.get_value(), compare);
     let compare = move |_| {
         let FixRow { name, document, .. } = changed.get_value();
@@ -94,22 +94,36 @@ fn Row(fix: FixRow, is_alternative: bool, is_open: RwSignal<bool>) -> impl IntoV
             compare.edited(name, |document| *document = fixed);
         }
     };
+    let body = view! {
+        <p class="effect">{effect}</p>
+        <p class="hint">{price}</p>
+        {(!is_alternative).then(|| view! { <p class="hint limit">{limit.clone()}</p> })}
+        <p class="hint">{precondition}</p>
+        {snippets.into_iter().map(|(place, text)| view! { <SettingsText place text /> }).collect_view()}
+        {samples.into_iter().map(sample).collect_view()}
+        <div class="chips" hidden=document.is_empty()>
+            <button type="button" class="chip main" aria-label=format!("Apply: {name}") on:click=apply>"Apply"</button>
+            <button type="button" class="chip" aria-label=format!("Compare: {name}") on:click=compare>"Compare"</button>
+        </div>
+    };
+    if is_alternative {
+        return view! {
+            <li class="alternative" class:good=is_complete>
+                <details prop:open=move || is_open.get()>
+                    <summary>"Or: "<b>{heading}</b>" "<span class="hint limit">{limit}</span></summary>
+                    {body}
+                </details>
+            </li>
+        }
+        .into_any();
+    }
     view! {
-        <li class:good=is_complete class:alternative=move || is_alternative && !is_open.get()>
+        <li class:good=is_complete>
             {(!purpose.is_empty()).then(|| view! { <h3>{purpose}</h3> })}
-            <p>{if is_alternative { "Or: " } else { "" }}<b>{heading}</b></p>
+            <p><b>{heading}</b></p>
             {(!risk.is_empty()).then(|| view! { <p class="risk">"Risk now: "{risk}</p> })}
-            <p class="effect">{either(effect, full_effect)}</p>
-            <p class="hint">{price}</p>
-            <p class="hint">{either(limit, full_limit)}</p>
-            <p class="hint">{precondition}</p>
-            {(!changed_lines.is_empty()).then(|| view! { <pre class="changed-lines">{changed_lines.join("\n")}</pre> })}
-            {snippets.into_iter().map(|(place, text)| view! { <SettingsText place text /> }).collect_view()}
-            {samples.into_iter().map(sample).collect_view()}
-            <div class="chips" hidden=document.is_empty()>
-                <button type="button" class="chip main" aria-label=format!("Apply: {name}") on:click=apply>"Apply"</button>
-                <button type="button" class="chip" aria-label=format!("Compare: {name}") on:click=compare>"Compare"</button>
-            </div>
+            {body}
         </li>
     }
+    .into_any()
 }

@@ -198,6 +198,7 @@ impl Client<'_> {
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
             "unconfirmed-reads" => matches!(&*self.lock, Lock::Raft(raft) if raft.reads != Reads::ReadIndex),
             "fence" => store.iter().any(requires_tokens),
+            "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
             "paused-server" => fault.iter().any(|fault| {
                 fault.enabled() && fault.kind() == FaultKind::Pause && can_cut_off(self.scenario, fault)

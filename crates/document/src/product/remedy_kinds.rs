@@ -340,10 +340,39 @@ catalogue! {
 }
 
 impl RemedyKind {
+    /// The entries with which a store decides whether a write counts, so that an incident becomes harmless. The repairs of a
+    /// check that a store has come first, and then the new checks from the most usual one.
+    pub const STORE_CHECKS: &[Self] = &[
+        Self::ClaimFirst,
+        Self::ClaimAtStart,
+        Self::KeepFence,
+        Self::AtomicWrite,
+        Self::SendToken,
+        Self::LastingToken,
+        Self::RestoreBump,
+        Self::UniqueEtags,
+        Self::KeepTimestamp,
+        Self::VerifyTransactions,
+        Self::IdempotencyKeys,
+        Self::LongerRetention,
+        Self::Fence,
+        Self::PutIfAbsent,
+        Self::Versions,
+        Self::UniqueKey,
+        Self::CheckLeaseRow,
+        Self::WriteOnLockConnection,
+        Self::Counter,
+    ];
+
+    /// Returns true for one of the [`STORE_CHECKS`](Self::STORE_CHECKS).
+    pub fn is_store_check(self) -> bool {
+        Self::STORE_CHECKS.contains(&self)
+    }
+
     /// Returns the entries without which this one does not work, where they apply after it.
     pub const fn needs(self) -> &'static [Self] {
         match self {
-            Self::Fence => &[Self::ClaimFirst, Self::SendToken, Self::Counter],
+            Self::Fence => &[Self::ClaimFirst, Self::ClaimAtStart, Self::SendToken, Self::Counter],
             Self::Versions | Self::CheckLeaseRow | Self::WriteOnLockConnection => &[Self::ReadProgress],
             // A late release would delete the next holder's lock, however long that lasts.
             Self::Renew | Self::LongerLease => &[Self::AtomicRelease],

@@ -2,44 +2,24 @@
 //! their runs.
 
 use document::Document;
-use document::model::Lock;
-use document::remedies::{Remedy, RemedyKind, has_no_token};
-use kernel::Span;
+use document::remedies::{Remedy, RemedyKind};
 
-use super::remedy_set::{changes_of, remedy_set};
+use super::remedy_set::{KEY_RETENTION, changes_of, remedy_set};
 use super::trial::scenario_with;
 use super::violation::{Sought, Violation};
 
-/// Lifetime of idempotency keys that protect against a fault of unknown length.
-pub(crate) const KEY_RETENTION: Span = Span::from_secs(86_400);
-
-/// The repairs of a check that a store has come before new checks.
-const ORDER: [RemedyKind; 15] = [
-    RemedyKind::ClaimFirst,
-    RemedyKind::KeepFence,
-    RemedyKind::AtomicWrite,
-    RemedyKind::SendToken,
-    RemedyKind::LastingToken,
-    RemedyKind::RestoreBump,
-    RemedyKind::UniqueEtags,
-    RemedyKind::KeepTimestamp,
-    RemedyKind::VerifyTransactions,
-    RemedyKind::IdempotencyKeys,
-    RemedyKind::LongerRetention,
-    RemedyKind::Fence,
-    RemedyKind::PutIfAbsent,
-    RemedyKind::Versions,
-    RemedyKind::UniqueKey,
-];
-
-/// Returns the checks that apply to a document, the most usual one first.
-pub(crate) fn protections(document: &Document) -> Vec<RemedyKind> {
+/// Returns the checks that apply to a document, the most usual one first. A fence that needs another lock service is the last.
+pub(crate) fn protections(document: &Document) -> Vec<Vec<RemedyKind>> {
     let Ok(scenario) = document.scenario() else { return Vec::new() };
-    // A restart or a failover can set a counter in Redis back.
-    let is_redis = matches!(scenario.lock, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Redlock(_));
-    let has_rising_tokens = !has_no_token(&scenario) && !is_redis;
-    let kinds = ORDER.into_iter().filter(|kind| *kind != RemedyKind::Fence || has_rising_tokens);
-    kinds.filter(|kind| document.remedy(&scenario, *kind, Some(KEY_RETENTION)).is_some()).collect()
+    let applies = |kind: &RemedyKind| document.remedy(&scenario, *kind, Some(KEY_RETENTION)).is_some();
+    let mut all: Vec<_> =
+        RemedyKind::STORE_CHECKS.iter().copied().filter(applies).map(|kind| vec![kind]).collect();
+    // Another service is on offer if this one has no tokens, or if a restart or a failover can set them back.
+    if applies(&RemedyKind::Fence) && applies(&RemedyKind::Etcd) {
+        kernel::order::by_key(&mut all, |kinds| kinds[0] == RemedyKind::Fence);
+        all.push(vec![RemedyKind::Fence, RemedyKind::Etcd]);
+    }
+    all
 }
 
 /// A check with the changes that it needs.
@@ -57,8 +37,8 @@ pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Pr
         if fewest == 0 {
             break;
         }
-        let Some(remedies) = remedy_set(document, &[check], Some(KEY_RETENTION)) else { continue };
-        let defeats = runs.iter().filter(|run| stays_unsafe(run, check)).take(fewest).count();
+        let Some(remedies) = remedy_set(document, &check, None) else { continue };
+        let defeats = runs.iter().filter(|run| stays_unsafe(run, &check)).take(fewest).count();
         if defeats < fewest {
             best = Some(Protection { remedies, defeats });
         }
@@ -67,8 +47,8 @@ pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Pr
 }
 
 /// Takes one simulation.
-fn stays_unsafe(run: &Document, check: RemedyKind) -> bool {
-    let remedies = remedy_set(run, &[check], Some(KEY_RETENTION));
+fn stays_unsafe(run: &Document, check: &[RemedyKind]) -> bool {
+    let remedies = remedy_set(run, check, None);
     let protected = remedies.and_then(|remedies| scenario_with(run, &changes_of(&remedies)));
     protected.is_none_or(|scenario| Sought::Damage.settle(&scenario).1 == Some(Violation::Unsafe))
 }

@@ -6,6 +6,19 @@ use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
 use document::{Document, ValueChange, skip_invalid};
 use kernel::Span;
 
+/// Least lifetime of the idempotency keys of a remedy.
+pub(crate) const KEY_RETENTION: Span = Span::from_secs(86_400);
+
+/// Repairs of the gaps through which a paused worker gets past the checks of the stores.
+const GAPS: [RemedyKind; 6] = [
+    RemedyKind::AtomicWrite,
+    RemedyKind::KeepFence,
+    RemedyKind::UniqueEtags,
+    RemedyKind::VerifyTransactions,
+    RemedyKind::IdempotencyKeys,
+    RemedyKind::LongerRetention,
+];
+
 /// Returns the edits of these kinds, and those that they need; `None` if one does not apply. A second duration is half of
 /// the first one.
 pub(crate) fn remedy_set(
@@ -13,39 +26,90 @@ pub(crate) fn remedy_set(
     kinds: &[RemedyKind],
     mut duration: Option<Span>,
 ) -> Option<Vec<Remedy>> {
-    let (mut document, mut all) = (document.clone(), Vec::new());
-    let needed = needs(&document, kinds);
-    for (index, kind) in kinds.iter().chain(&needed).enumerate() {
-        let scenario = document.scenario().ok()?;
-        match document.remedy(&scenario, *kind, duration) {
-            Some(remedy) if index >= kinds.len() && spoils_settings(&scenario, &all, &remedy) => {}
-            Some(remedy) => {
-                document = skip_invalid(document.edited(&remedy.changes))?;
-                all.push(remedy);
-            }
-            None if index < kinds.len() => return None,
-            None => {}
-        }
-        if kind.role() == Role::Duration {
+    let mut set = RemedySet::new(document)?;
+    for kind in kinds {
+        set.add(set.remedy(*kind, duration)?)?;
+        if has_searched_duration(*kind) {
             duration = duration.map(|duration| duration.scaled(1, 2));
         }
     }
-    // A fence without tokens rejects every write.
-    let lacks_token =
-        |scenario: &Scenario| has_no_token(scenario) && scenario.store.iter().any(requires_tokens);
-    let is_unsupported = kinds.contains(&RemedyKind::Fence) && lacks_token(&document.scenario().ok()?);
-    (!is_unsupported).then_some(all)
+    for kind in kinds.iter().filter(|kind| !kind.is_store_check()).flat_map(|kind| kind.needs()) {
+        if let Some(remedy) = set.remedy(*kind, None)
+            && !spoils_settings(&set.scenario, &set.remedies, &remedy)
+        {
+            set.add(remedy)?;
+        }
+    }
+    set.with_whole_checks()
 }
 
-/// Returns the remedies without which these do not work.
-fn needs(document: &Document, kinds: &[RemedyKind]) -> Vec<RemedyKind> {
-    let mut needed: Vec<RemedyKind> = kinds.iter().flat_map(|kind| kind.needs()).copied().collect();
-    // With a version check, the first writer wins. Either worker may finish a job, but an old leader must not win.
-    let has_leader = || document.scenario().is_ok_and(|scenario| scenario.worker.iter().any(is_leader));
-    if kinds.contains(&RemedyKind::Versions) && has_leader() {
-        needed.push(RemedyKind::ClaimFirst);
+/// Returns these edits, and those that their checks at a store need.
+pub(crate) fn completed(document: &Document, remedies: &[Remedy]) -> Option<Vec<Remedy>> {
+    let mut set = RemedySet::new(document)?;
+    for remedy in remedies {
+        let has_short_keys = remedy.kind == RemedyKind::LongerRetention;
+        set.add(if has_short_keys { set.remedy(remedy.kind, None)? } else { remedy.clone() })?;
     }
-    needed
+    set.with_whole_checks()
+}
+
+/// Returns true if the duration of a remedy is fitted to the fault.
+pub(crate) fn has_searched_duration(kind: RemedyKind) -> bool {
+    kind.role() == Role::Duration && !kind.is_store_check()
+}
+
+/// Remedies, and the document that has them.
+struct RemedySet {
+    document: Document,
+    scenario: Scenario,
+    remedies: Vec<Remedy>,
+}
+
+impl RemedySet {
+    fn new(document: &Document) -> Option<Self> {
+        Some(Self { document: document.clone(), scenario: document.scenario().ok()?, remedies: Vec::new() })
+    }
+
+    fn remedy(&self, kind: RemedyKind, duration: Option<Span>) -> Option<Remedy> {
+        let duration = if kind == RemedyKind::LongerRetention { Some(KEY_RETENTION) } else { duration };
+        self.document.remedy(&self.scenario, kind, duration)
+    }
+
+    fn add(&mut self, remedy: Remedy) -> Option<()> {
+        self.document = skip_invalid(self.document.edited(&remedy.changes))?;
+        self.scenario = self.document.scenario().ok()?;
+        self.remedies.push(remedy);
+        Some(())
+    }
+
+    /// Returns the remedies. If one is a check at a store, all steps that the stores' checks need follow.
+    fn with_whole_checks(mut self) -> Option<Vec<Remedy>> {
+        let checks: Vec<RemedyKind> =
+            self.remedies.iter().map(|remedy| remedy.kind).filter(|kind| kind.is_store_check()).collect();
+        if checks.is_empty() {
+            return Some(self.remedies);
+        }
+        let has_fence = self.scenario.store.iter().any(requires_tokens);
+        let mut needed = Vec::new();
+        if has_fence {
+            needed.extend(RemedyKind::Fence.needs());
+            needed.push(RemedyKind::LastingToken);
+        }
+        // With a version check, the first writer wins. Either worker may finish a job, but an old leader must not win.
+        if checks.contains(&RemedyKind::Versions) && self.scenario.worker.iter().any(is_leader) {
+            needed.extend([RemedyKind::ClaimFirst, RemedyKind::ClaimAtStart]);
+        }
+        needed.extend(checks.iter().flat_map(|check| check.needs()));
+        needed.extend(GAPS);
+        for kind in needed {
+            if let Some(remedy) = self.remedy(kind, None) {
+                self.add(remedy)?;
+            }
+        }
+        // A fence without tokens rejects every write.
+        let is_unsupported = checks.contains(&RemedyKind::Fence) && has_fence && has_no_token(&self.scenario);
+        (!is_unsupported).then_some(self.remedies)
+    }
 }
 
 /// Returns true if a program ends with work that repeats under a lock that it has acquired once.

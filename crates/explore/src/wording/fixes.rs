@@ -1,19 +1,18 @@
 //! Fixes in words, with all details.
 
 use document::remedies::{Remedy, RemedyKind};
-use document::text::{capitalised, count, join_words, length, rounded_length};
+use document::text::{capitalised, count, length, rounded_length};
 use document::{Owner, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
 use super::strips::percent;
-use crate::kit::claim::Claim;
+use crate::kit::claim::{Claim, Varied};
 use crate::kit::outcome::Failure;
+use crate::kit::remedy_set::KEY_RETENTION;
 use crate::questions::fixes::goal::damage;
-use crate::questions::fixes::labels::{BUDGET_ENDED, idle, phrase};
+use crate::questions::fixes::labels::{NOT_ALL_TRIED, idle, phrase};
 use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
-
-pub(super) const UNCHECKED: &str = "The store would still accept a stale write.";
 
 impl Fixes {
     fn has_store(&self) -> bool {
@@ -116,7 +115,7 @@ impl Fixes {
                 let what =
                     format!("{}{}", self.noun(run.failure), if is_aside { " of that run" } else { "" });
                 out.push(if self.is_cut_short {
-                    format!("The budget ended before a remedy was found that removes the {what}.")
+                    format!("The runs are too long to try all remedies, and none so far removes the {what}.")
                 } else {
                     format!("No remedy that was tried removes the {what} without making something worse.")
                 });
@@ -128,7 +127,7 @@ impl Fixes {
         if let Some(shares) = self.shares.filter(|shares| shares.unknown > 0.0) {
             out.push(format!(
                 "The outcome is unknown for {} of the varied runs, which did not settle.",
-                share(shares.unknown)
+                share(shares.unknown, shares.proven)
             ));
         }
         if !self.is_over {
@@ -151,20 +150,14 @@ impl Fixes {
 
     /// Says which runs the claims cover.
     pub fn coverage(&self) -> String {
-        let varied = match self.shares {
+        match self.shares {
             Some(shares) => format!(
                 "Varied{}: {}.",
                 if shares.proven { "" } else { ", in samples" },
                 self.varied.join("; ")
             ),
             None => "No start of a fault was varied.".to_owned(),
-        };
-        let rest = if self.is_cut_short {
-            " The budget did not suffice for all remedies and their combinations."
-        } else {
-            ""
-        };
-        format!("{varied}{rest}")
+        }
     }
 
     /// Describes what a fix achieves: "No damage as written. None in any varied run."
@@ -184,9 +177,11 @@ impl Fixes {
         if fix.removes && !after.assessment.is_unsafe && after.verdict.lost_acks > 0 {
             out.push("The lock service still loses a grant.".to_owned());
         }
-        if fix.is_luck {
+        if fix.is_luck && after.verdict.concurrent_work > Span::ZERO {
             let concurrent = rounded_length(after.verdict.concurrent_work);
             out.push(format!("That is luck: two workers still work at once for {concurrent}."));
+        } else if fix.is_luck {
+            out.push("That is luck: other starts of the fault fail as before.".to_owned());
         }
         let is_slower = after.longest_idle > before.longest_idle.times(2) + Span::from_secs(5);
         let is_about_time =
@@ -221,15 +216,18 @@ impl Fixes {
                         out.push(format!(
                             "{} in {} of the {runs} (before: {}).",
                             capitalised(noun),
-                            share(now),
-                            share(was)
+                            share(now, after.proven),
+                            share(was, before.proven)
                         ));
                     } else if other == failure && after.is_free_of(failure) && fix.removes {
                         out.push(format!("No {noun} in the {runs}."));
                     }
                 }
                 if after.unknown > 0.0 {
-                    out.push(format!("{} of the {runs} did not settle.", capitalised(&share(after.unknown))));
+                    out.push(format!(
+                        "{} of the {runs} did not settle.",
+                        capitalised(&share(after.unknown, after.proven))
+                    ));
                 }
             }
             (Some(_), None) => out.push("No varied run was examined.".to_owned()),
@@ -277,7 +275,7 @@ impl Fixes {
     /// Returns `None` if the takeover and the renewals stay the same.
     pub(super) fn price(&self, fix: &Fix) -> Option<String> {
         if fix.needs_operator() {
-            return Some("Nobody takes over until an operator acts. If the holder is only slow, two workers then work at once.".to_owned());
+            return Some("Nobody takes over until an operator acts.".to_owned());
         }
         let (now, was) = (fix.cost, self.cost);
         let differs = |now: f64, was: f64| (now - was).abs() > now.max(was) / 20.0;
@@ -295,40 +293,72 @@ impl Fixes {
         takeover.into_iter().chain(renewals).reduce(|takeover, renewals| format!("{takeover} {renewals}"))
     }
 
-    /// Names the faults that defeat a fix: "Still breaks if n1 restarts (damage)." Those that only make a worker repeat
-    /// its write are left to [`Fixes::repeated_writes`].
+    /// Names the faults that defeat a fix: "Still breaks if n1 restarts (damage)." The scenario's own kind of fault
+    /// comes first, and new risks last.
     pub fn breaks_of(&self, fix: &Fix) -> String {
-        let sentence = |origin, start: &str| {
+        let mut out = Vec::new();
+        for (origin, start) in [(Origin::Remains, "Still breaks"), (Origin::New, "New risk: it breaks")] {
             let runs: Vec<&FailedRun> = fix.still_breaks.iter().filter(|run| run.origin == origin).collect();
             let of_failure = |runs: &[&FailedRun]| {
                 let conditions: Vec<_> = runs.iter().map(|run| format!("if {}", run.condition)).collect();
-                format!("{} ({})", join_words(&conditions, "or"), self.noun(runs[0].failure))
+                format!("{} ({})", conditions.join(", or "), self.noun(runs[0].failure))
             };
             let parts: Vec<_> =
                 runs.chunk_by(|one, next| one.failure == next.failure).map(of_failure).collect();
-            (!parts.is_empty()).then(|| format!("{start} {}.", parts.join(", and ")))
-        };
-        let error = fix.lint_error.map(|rule| format!("With it, lint reports the error `{}`.", rule.name()));
-        let breaks =
-            [sentence(Origin::New, "New risk: it breaks"), sentence(Origin::Remains, "Still breaks")];
-        let none = breaks.iter().all(Option::is_none).then(|| self.without_breaks(fix));
-        let unchecked = (none.is_some() && fix.has_unchecked_store).then(|| UNCHECKED.to_owned());
-        breaks.into_iter().chain([none, unchecked, error]).flatten().collect::<Vec<_>>().join(" ")
-    }
-
-    pub(super) fn without_breaks(&self, fix: &Fix) -> String {
-        match fix.other_faults {
-            _ if !fix.still_breaks.is_empty() => "Still breaks by a repeated write: see below.".to_owned(),
-            0 if fix.after.assessment.is_unsafe || fix.needs_operator() || !self.is_over => {
-                "Other faults were not tried.".to_owned()
-            }
-            0 => BUDGET_ENDED.to_owned(),
-            runs => {
-                let longest = fix.claims.last().and_then(Claim::witness_size).unwrap_or_default();
-                let (noun, longest) = (self.noun(Failure::Damage), rounded_length(longest));
-                format!("No {noun} with other faults ({runs} runs, up to {longest}).")
+            if !parts.is_empty() {
+                out.push(format!("{start} {}.", parts.join(", and ")));
             }
         }
+        if !fix.is_defeated() {
+            out.push(self.without_breaks(fix));
+        }
+        let names = |failure| {
+            fix.still_breaks.iter().any(|run| run.failure == failure && run.origin != Origin::RepeatedWrite)
+        };
+        // No run need show this risk, for example if the other worker tries only once.
+        if fix.has_unchecked_store && !names(Failure::Damage) {
+            out.push("The store would still accept a stale write.".to_owned());
+        }
+        let expires = |remedy: &Remedy| {
+            matches!(
+                remedy.kind,
+                RemedyKind::IdempotencyKeys | RemedyKind::LongerRetention | RemedyKind::KeepFence
+            )
+        };
+        if fix.remedies.iter().any(expires) {
+            out.push(format!(
+                "A write that is more than {} late still gets through.",
+                rounded_length(KEY_RETENTION)
+            ));
+        }
+        if let Some(new) = self.new_failure(fix)
+            && !names(new)
+        {
+            out.push(format!("New risk: {}.", self.noun(new)));
+        }
+        out.extend(fix.lint_error.map(|rule| format!("It adds a risky setting ({}).", rule.name())));
+        out.join(" ")
+    }
+
+    /// Says what was tried against a fix that at most a repeated write defeats.
+    fn without_breaks(&self, fix: &Fix) -> String {
+        const REPEAT: &str = "Still breaks if the holder repeats its own write.";
+        if fix.needs_operator() {
+            return "If the holder is only slow, two workers then work at once.".to_owned();
+        }
+        if fix.after.assessment.is_unsafe || !self.is_over {
+            return "Other faults were not tried.".to_owned();
+        }
+        let of_all_faults = fix.claims.iter().find(|claim| matches!(claim.scope.varied, Varied::Added(_)));
+        let (noun, runs) = (self.noun(Failure::Damage), fix.other_faults);
+        let tried = match of_all_faults.and_then(Claim::witness_size) {
+            Some(longest) => {
+                format!("No {noun} with other faults ({runs} runs, up to {}).", rounded_length(longest))
+            }
+            None if runs > 0 => format!("No {noun} in a small sample of other faults ({runs} runs)."),
+            None => NOT_ALL_TRIED.to_owned(),
+        };
+        if fix.still_breaks.is_empty() { tried } else { format!("{REPEAT} {tried}") }
     }
 
     /// Explains once why a slow store defeats some of the fixes; `None` if it defeats none.
@@ -401,10 +431,12 @@ fn compared(noun: &str, before: u64, after: u64) -> String {
     }
 }
 
-pub(super) fn share(share: f64) -> String {
+/// A sample aims at the runs that fail, so only a proven share is a number.
+fn share(share: f64, is_proven: bool) -> String {
     match share {
         ..=0.0 => "none".to_owned(),
         1.0.. => "all".to_owned(),
-        _ => percent(share),
+        _ if is_proven => percent(share),
+        _ => "some".to_owned(),
     }
 }

@@ -2,11 +2,10 @@
 
 use document::text::capitalised;
 
-use super::fixes::{UNCHECKED, share};
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::labels::{idle, joined};
 use crate::questions::fixes::order::FIRST;
-use crate::questions::fixes::{FailedRun, Fix, Fixes, Origin, Purpose};
+use crate::questions::fixes::{Fix, Fixes, Purpose};
 
 /// A fix in a few short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -16,7 +15,7 @@ pub struct RemedyLines {
     pub heading: String,
     pub effect: String,
     pub price: String,
-    /// The most important risk that the fix adds or leaves.
+    /// The failures that the fix leaves, and the risks that it adds.
     pub limit: String,
     /// Sentences about what the change needs in a real system; may be empty.
     pub precondition: String,
@@ -48,10 +47,17 @@ impl Fixes {
         self.lead(false).join(" ")
     }
 
-    /// Returns the sentences that limit the whole answer: the assumptions of an import, and what the model leaves out
+    /// Returns the sentences that limit the whole answer: the assumptions of an import, an incomplete list, and what the model leaves out
     /// of a safe result.
     pub fn caveats(&self) -> Vec<String> {
         let mut sentences = self.assumed.clone();
+        if !self.fixes.is_empty() && self.fixes.iter().all(|fix| fix.is_luck) {
+            sentences.push("The changes that were found repair this run only by luck.".to_owned());
+        }
+        if self.is_cut_short && !self.fixes.is_empty() {
+            sentences
+                .push("This list may be incomplete: the runs are too long to try every remedy.".to_owned());
+        }
         if self.needs_no_fix() || !self.fixes.is_empty() {
             sentences.extend(self.evidence.condition());
         }
@@ -65,64 +71,49 @@ impl Fixes {
         let run = self.failures.get(fix.repairs);
         let preconditions: Vec<&str> =
             fix.remedies.iter().filter_map(|remedy| remedy.kind.precondition()).collect();
+        let remainder = run.and_then(|run| self.remainder(run.failure, fix));
         RemedyLines {
             precondition: preconditions.join(" "),
             heading: capitalised(&joined(&fix.remedies, |remedy| &remedy.action)) + &names,
             effect: run.map(|run| self.short_effect(run.failure, fix)).unwrap_or_default(),
             price: self.price(fix).unwrap_or_else(|| "Same takeover, same renewals.".to_owned()),
-            limit: run.map(|run| self.short_limit(run.failure, fix)).unwrap_or_default(),
+            limit: remainder.into_iter().chain([self.breaks_of(fix)]).collect::<Vec<_>>().join(" "),
         }
     }
 
     fn short_effect(&self, failure: Failure, fix: &Fix) -> String {
         let noun = self.noun(failure);
-        let effect = match fix.shares {
-            _ if failure == Failure::Stuck => format!("In this run, nobody works for {}", idle(&fix.after)),
-            _ if !fix.removes && failure == Failure::Lost => {
-                "The lock is still lost, but the work resumes".to_owned()
-            }
-            _ if !fix.removes => format!("Less {noun}, but some remains"),
-            _ if fix.is_luck => format!("No {noun} in this run, by luck"),
+        match fix.shares {
+            _ if failure == Failure::Stuck => format!("In this run, nobody works for {}.", idle(&fix.after)),
+            _ if !fix.removes && failure == Failure::Lost => "The work resumes.".to_owned(),
+            _ if !fix.removes => format!("Less {noun} in this run."),
+            _ if fix.is_luck => format!("No {noun} in this run, by luck."),
             Some(shares) if shares.is_free_of(failure) => {
-                format!("No {noun} in {} run", if shares.proven { "any varied" } else { "any sampled" })
+                format!("No {noun} in any {} run.", if shares.proven { "varied" } else { "sampled" })
             }
-            Some(shares) if shares.of(failure) > 0.0 => {
-                format!("No {noun} here, but {} of the varied runs still have it", share(shares.of(failure)))
-            }
-            _ => format!("No {noun} in this run"),
-        };
-        let remains = [Failure::Damage, Failure::NoProgress]
-            .into_iter()
-            .find(|other| *other != failure && other.occurs_in(&fix.after));
-        match remains.filter(|other| self.new_failure(fix) != Some(*other)) {
-            Some(other) => format!("{effect}; the {} remains.", self.noun(other)),
-            None if fix.removes && fix.after.verdict.lost_acks > 0 => {
-                format!("{effect}; a grant is still lost.")
-            }
-            None => format!("{effect}."),
+            _ => format!("No {noun} in this run."),
         }
     }
 
-    fn short_limit(&self, failure: Failure, fix: &Fix) -> String {
-        let breaks = fix.still_breaks.iter().filter(|run| run.origin != Origin::RepeatedWrite);
-        let first = breaks.min_by_key(|run| {
-            (run.origin != Origin::New, run.failure != failure, run.size().is_none(), run.size())
-        });
-        let error = fix.lint_error.map(|rule| format!(" (lint: {})", rule.name())).unwrap_or_default();
-        let text = match (first, self.new_failure(fix)) {
-            (Some(FailedRun { origin: Origin::New, failure, condition, .. }), _) => {
-                format!("New risk: {} if {condition}", self.noun(*failure))
-            }
-            (_, Some(new)) => format!("New risk: {}", self.noun(new)),
-            (Some(run), None) => format!("Still breaks if {}", run.condition),
-            // No run has shown the risk, for example because the other worker tries only once.
-            (None, None) if fix.has_unchecked_store && error.is_empty() => return UNCHECKED.to_owned(),
-            (None, None) if !fix.still_breaks.is_empty() => {
-                "Still breaks if the holder repeats its own write".to_owned()
-            }
-            (None, None) if error.is_empty() => return self.without_breaks(fix),
-            (None, None) => "It has an error".to_owned(),
-        };
-        format!("{text}{error}.")
+    /// Says what the scenario's own faults still do with a fix, unless [`Fixes::breaks_of`] does.
+    fn remainder(&self, failure: Failure, fix: &Fix) -> Option<String> {
+        let remains = |other: &Failure| other.occurs_in(&fix.after) && self.new_failure(fix) != Some(*other);
+        // Damage at another start has a run of its own among the limits.
+        let is_at_other_starts =
+            failure != Failure::Damage && fix.shares.is_some_and(|shares| shares.of(failure) > 0.0);
+        let prevents = fix.purpose(self) == Purpose::Prevent;
+        if let Some(left) = [Failure::Damage, Failure::NoProgress].into_iter().find(remains) {
+            Some(format!("Some {} remains.", self.noun(left)))
+        } else if failure == Failure::Stuck && !fix.removes {
+            Some("The wait is still too long.".to_owned())
+        } else if prevents && fix.after.losses > 0 {
+            Some("The holder still loses its lock.".to_owned())
+        } else if fix.after.verdict.lost_acks > 0 {
+            Some("The lock service still loses a grant.".to_owned())
+        } else if is_at_other_starts {
+            Some(format!("The {} remains at other starts of the fault.", self.noun(failure)))
+        } else {
+            None
+        }
     }
 }

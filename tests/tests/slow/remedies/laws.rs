@@ -15,7 +15,7 @@ use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
 
 /// Returns a seeded sample of the documents.
-fn sample(quick: u64) -> Vec<(String, Document)> {
+pub(super) fn sample(quick: u64) -> Vec<(String, Document)> {
     let mut all = DOCUMENTS.clone();
     for seed in sampling::seeds(120) {
         let kind = if seed % 2 == 0 { Kind::Any } else { Kind::Unfenced };

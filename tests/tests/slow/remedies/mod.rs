@@ -10,6 +10,7 @@ mod new_systems;
 mod printed;
 mod products;
 mod purposes;
+mod soundness;
 
 use document::{Document, ValueChange};
 use explore::{Effort, Figure, FixSearch, Fixes, ToleranceSearch};

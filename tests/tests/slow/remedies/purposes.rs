@@ -10,7 +10,7 @@ use fencepost_tests::remedies::kinds_for;
 
 use super::{changed, finished, settled};
 
-const JOB: &str = r#"
+pub(super) const JOB: &str = r#"
 duration = "60s"
 lock = { kind = "redis", ttl = "10s" }
 store = [{ name = "db", kind = "unfenced" }]
@@ -22,7 +22,8 @@ name = "B"
 extends = "A"
 start = "1s"
 "#;
-const PAUSE: (&str, &str) = ("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "3s", for = "14s" }]"#);
+pub(super) const PAUSE: (&str, &str) =
+    ("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "3s", for = "14s" }]"#);
 
 fn fixes(document: &Document) -> Fixes {
     finished(FixSearch::of(document).unwrap())

@@ -25,7 +25,9 @@ pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
 pub(crate) use running::enable_page_searches;
-pub(crate) use task::{AssumptionRow, AttemptReport, FixList, FixRow, OtherFaults, Report, Status, Task};
+pub(crate) use task::{
+    AssumptionRow, AttemptReport, CodeSample, FixList, FixRow, OtherFaults, Report, Status, Task,
+};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};
 

@@ -5,7 +5,6 @@ use document::lint::Finding;
 use document::model::Scenario;
 use document::text::capitalised;
 use document::{Document, Owner, Path, ValueChange};
-use scenario::listing::changed_lines;
 use scenario::simulate;
 use scenario::why::{Counterfactual, Difference, otherwise};
 
@@ -60,11 +59,7 @@ fn alternative(document: &Document, other: Counterfactual) -> FixRow {
     };
     let numbers = other.differs.iter().flatten().map(tell).collect::<Vec<_>>().join("; ");
     let effect = other.headline.sentence;
-    FixRow {
-        lines: [effect.clone(), numbers, String::new()],
-        details: [effect, String::new()],
-        ..row(document, other.what, &other.edits)
-    }
+    FixRow { lines: [effect, numbers, String::new()], ..row(document, other.what, &other.edits) }
 }
 
 fn row(document: &Document, name: String, edits: &[(String, String)]) -> FixRow {
@@ -73,7 +68,6 @@ fn row(document: &Document, name: String, edits: &[(String, String)]) -> FixRow 
     FixRow {
         heading: capitalised(&name),
         name,
-        changed_lines: changed_lines(document, &changed),
         document: if is_change { changed.to_toml() } else { String::new() },
         ..FixRow::default()
     }

@@ -10,12 +10,14 @@ use explore::{
 };
 use scenario::code::code_of_remedies;
 use scenario::link::Link;
-use scenario::listing::{Assumption, assumptions, changed_lines};
+use scenario::listing::{Assumption, assumptions};
 
 use super::bands::{BandQuestion, BandTask};
 use super::other_changes;
 use super::running::{Moment, Search};
-use super::task::{AssumptionRow, AttemptReport, FixList, FixRow, Report, Task};
+use super::task::{AssumptionRow, AttemptReport, CodeSample, FixList, FixRow, Report, Task};
+use crate::state::changes::change_phrases;
+use crate::state::sentences::in_page_words;
 
 /// Maximum number of simulations for a counterexample: some seconds.
 const COUNTEREXAMPLE_RUNS: u64 = 4_000;
@@ -211,31 +213,35 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
             precondition,
             samples: code_of_remedies(original, &fix.remedies)
                 .into_iter()
-                .map(|sample| (sample.file.to_owned(), sample.text))
+                .map(|sample| CodeSample {
+                    title: sample.title().to_owned(),
+                    file: sample.file.to_owned(),
+                    text: sample.text,
+                })
                 .collect(),
-            lines: [effect, price, limit],
-            details: [fixes.effect_of(fix), fixes.breaks_of(fix)],
+            lines: [effect, price, limit].map(|line| in_page_words(&line)),
+            details: format!("{} {}.", fixes.effect_of(fix), change_phrases(original, &document).join(". ")),
             snippets: fix
                 .snippets()
                 .into_iter()
                 .map(|snippet| (snippet.place.to_owned(), snippet.text))
                 .collect(),
             is_complete: fixes.is_complete(fix),
-            changed_lines: changed_lines(original, &document),
             risk: String::new(),
             document: document.to_toml(),
         })
     };
     FixList {
-        summary: if fixes.fixes.is_empty() { fixes.findings() } else { fixes.headline() },
-        caveats: fixes.caveats().join(" "),
+        summary: in_page_words(&if fixes.fixes.is_empty() { fixes.findings() } else { fixes.headline() }),
+        caveats: in_page_words(&fixes.caveats().join(" ")),
         details: [fixes.repeated_writes(), Some(fixes.coverage()), Some(fixes.evidence.text())]
             .into_iter()
             .flatten()
+            .map(|text| in_page_words(&text))
             .collect(),
         rows: Purpose::ALL
             .iter()
-            .flat_map(|purpose| fixes.with_purpose(*purpose).enumerate())
+            .flat_map(|purpose| fixes.recommended(*purpose).enumerate())
             .filter_map(row)
             .collect(),
     }

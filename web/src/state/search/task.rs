@@ -195,21 +195,26 @@ pub(crate) struct FixRow {
     /// Heading of the remedy's purpose, if it is the best one for that purpose; otherwise empty.
     pub(crate) purpose: String,
     pub(crate) precondition: String,
-    /// Code that the change needs, each after the name of its file.
-    pub(crate) samples: Vec<(String, String)>,
-    /// Effect, price, and the most important risk.
+    /// Code that the change needs.
+    pub(crate) samples: Vec<CodeSample>,
+    /// Effect, price, and limits.
     pub(crate) lines: [String; 3],
-    /// The effect and the risks with all details.
-    pub(crate) details: [String; 2],
+    /// The effect with all details, and the changes in the words of *Setup*.
+    pub(crate) details: String,
     /// Settings in the product's syntax, each after its place.
     pub(crate) snippets: Vec<(String, String)>,
     pub(crate) is_complete: bool,
-    /// Lines of the listings that the change removes and adds.
-    pub(crate) changed_lines: Vec<String>,
     /// Finding of the linter that the change answers; may be empty.
     pub(crate) risk: String,
     /// The document with the change; empty for a risk without a fix.
     pub(crate) document: String,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct CodeSample {
+    pub(crate) title: String,
+    pub(crate) file: String,
+    pub(crate) text: String,
 }
 
 /// An [`Attempt`](explore::Attempt) in words.

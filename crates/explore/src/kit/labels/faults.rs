@@ -8,8 +8,13 @@ use document::text::{join_words, possessive, rounded_length};
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
 
-pub(crate) const IDEMPOTENT: &str =
-    "This assumes a retry after `store_timeout`. No lock prevents it; an idempotent write does.";
+pub(crate) const IDEMPOTENT: &str = "This assumes a retry after `store_timeout`. No lock prevents it; a key that is committed with the write does.";
+
+/// Returns a sentence about a fault after which a holder applies its own write twice, for an answer that is otherwise safe.
+pub(crate) fn repeated_write(fault: &NewFault) -> String {
+    let (clause, size) = (clause(fault, Role::Other), size(fault));
+    format!("One exception: if {clause}{size}, the holder sends its write again, and both are applied.")
+}
 
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
@@ -36,7 +41,8 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
         (Form::Crash, _) if fault.length.is_some() => format!("{name} is down"),
         (Form::Crash, _) => format!("{name} crashes"),
         (Form::HostFailure, _) => format!("{its} host fails"),
-        (Form::Drift(_) | Form::Other(_), _) => format!("{name} has a fault"),
+        (Form::Drift(ppm), _) => format!("{its} clock runs {}", if ppm < 0 { "slow" } else { "fast" }),
+        (Form::Other(_), _) => format!("{name} has a fault"),
     }
 }
 

@@ -90,8 +90,8 @@ pub(crate) struct SingleFault {
     pub(crate) fault: Option<(NewFault, Span)>,
     /// True if that violation is a lost grant without damage.
     pub(crate) loses_only_grant: bool,
-    /// True if a worker can apply its own write twice.
-    pub(crate) repeats_write: bool,
+    /// A fault after which a worker applies its own write twice.
+    pub(crate) repeat: Option<NewFault>,
     /// True if the budget ended before each fault was tried.
     pub(crate) is_cut_short: bool,
     pub(crate) work: Work,
@@ -117,6 +117,8 @@ pub struct CounterexampleSearch {
     first_fault: Option<NewFault>,
     /// True if a run has shown damage from a repeated write.
     repeats_write: bool,
+    /// The first fault with which that was seen.
+    repeat: Option<NewFault>,
     /// Number of runs with a violation that is not sought.
     other_violations: u64,
     /// True if the run without faults gets no work done.
@@ -177,6 +179,7 @@ impl CounterexampleSearch {
             reduced: None,
             first_fault: None,
             repeats_write: false,
+            repeat: None,
             other_violations: 0,
             does_no_work: false,
             covered: Coverage::default(),
@@ -252,7 +255,7 @@ impl CounterexampleSearch {
             fault: flaw.as_ref().and_then(reduced),
             flaw,
             loses_only_grant,
-            repeats_write: search.repeats_write,
+            repeat: search.repeat.clone(),
             is_cut_short: !has_flaw && result.covered.untried_faults > 0,
             work: Work { runs: search.spent.runs, steps: search.spent.steps },
         }
@@ -348,7 +351,8 @@ impl CounterexampleSearch {
                 Task::Events(faults, events) => self.plan.add_faults(&faults, events),
                 Task::Single(single) => self.plan.take_back(single),
                 Task::Probe(probing) => {
-                    self.repeats_write |= probing.found.repeats_write;
+                    self.repeats_write |= probing.found.repeat.is_some();
+                    self.repeat = self.repeat.take().or(probing.found.repeat);
                     if let Some(Flaw { fault, document, id, violation }) = probing.found.flaw {
                         self.first_fault = Some(fault);
                         self.to_reduce =
@@ -364,12 +368,15 @@ impl CounterexampleSearch {
                     self.plan.consider(run.faults, &run.verdict);
                     continue;
                 };
-                self.repeats_write |= violation == Violation::RepeatedWrite;
+                let fault = run.faults.first().map(|(choice, _)| self.space.choices[*choice].fault.clone());
+                if violation == Violation::RepeatedWrite {
+                    self.repeats_write = true;
+                    self.repeat = self.repeat.take().or_else(|| fault.clone());
+                }
                 if self.found().is_none_or(|known| known.goal < violation)
                     && let Ok((document, ids)) = self.space.with_faults(&run.faults)
                 {
-                    self.first_fault =
-                        run.faults.first().map(|(choice, _)| self.space.choices[*choice].fault.clone());
+                    self.first_fault = fault;
                     self.to_reduce = Some(Shrinking::new(violation, self.space.sought, document, ids));
                 }
             }

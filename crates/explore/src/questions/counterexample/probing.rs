@@ -17,8 +17,8 @@ use crate::kit::violation::Violation;
 #[derive(Clone, Default, Debug)]
 pub(super) struct Probing {
     pub(super) flaw: Option<Flaw>,
-    /// True if a slow store makes a holder apply its own write twice.
-    pub(super) repeats_write: bool,
+    /// A pause of a store that makes a holder apply its own write twice.
+    pub(super) repeat: Option<NewFault>,
 }
 
 /// A fault that shows a flaw, and the document that has it under this id.
@@ -36,7 +36,7 @@ impl Probing {
             let Space { document, survey, choices, sought } = &*space;
             let allows = |kind: FaultKind| choices.iter().any(|choice| choice.fault.form.kind() == kind);
             if depth == Depth::QUICK && allows(FaultKind::Pause) {
-                found.repeats_write = survey.repeated_write(runner)?.is_some();
+                found.repeat = survey.repeated_write(runner)?.map(|hit| hit.fault);
             }
             let mut faults = HolderFault::ALL.to_vec();
             faults.retain(|fault| allows(fault.form().kind()));

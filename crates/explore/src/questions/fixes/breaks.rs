@@ -9,7 +9,7 @@ use scenario::Judged;
 use super::goal::{Goal, Subject};
 use super::labels::condition;
 use super::variations::with_length;
-use super::{FailedRun, Failure, Fix, Origin};
+use super::{FailedRun, Failure, Fix, Origin, Purpose};
 use crate::kit::added_fault::HarmfulFault;
 use crate::kit::catalogue;
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied, Witness};
@@ -17,6 +17,7 @@ use crate::kit::least_length::{LengthSearch, Lengths};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{changed, remedied, scenario_with};
+use crate::kit::violation::{Sought, Violation};
 
 /// Most work for each search for the shortest fault.
 pub(super) const EFFORT: Work = Work::runs(1_000);
@@ -42,16 +43,37 @@ impl Fixed {
         Some(Self { fix: fix.clone(), written, repaired, scenario, timed })
     }
 
-    /// Returns the fix with its limits.
-    pub(super) fn examine(&self, runner: &mut Runner, subject: &Subject, goal: &Goal) -> Step<Fix> {
+    /// Returns the fix with its limits; `None` for a protection that a pause of a worker defeats.
+    pub(super) fn examine(&self, runner: &mut Runner, subject: &Subject, goal: &Goal) -> Step<Option<Fix>> {
         let mut fix = self.fix.clone();
-        if let Some(fault) = goal.fault.as_ref().filter(|_| fix.removes && !fix.needs_operator()) {
-            runner.within(runner.share(2), |runner| self.try_longer_fault(runner, goal, fault, &mut fix))?;
+        let protects = fix.purpose_in(&goal.run) == Purpose::Protect;
+        if let Some(fault) = goal.fault.as_ref()
+            && fix.removes
+            && !fix.needs_operator()
+        {
+            // The size of the fault is the main limit of a prevention, but rarely that of a protection.
+            let most = runner.share(if protects { 8 } else { 2 });
+            runner.within(most, |runner| self.try_longer_fault(runner, goal, fault, &mut fix))?;
         }
         if !fix.after.assessment.is_unsafe && !fix.needs_operator() {
             self.try_other_faults(runner, subject, goal, &mut fix)?;
         }
-        Ok(fix)
+        if protects && self.is_defeated_by_pause(runner, &fix)? {
+            return Ok(None);
+        }
+        Ok(Some(fix))
+    }
+
+    /// Returns true if one of the limits is a single pause of a worker that does other damage than a repeated write.
+    fn is_defeated_by_pause(&self, runner: &mut Runner, fix: &Fix) -> Step<bool> {
+        runner.lift_limit();
+        for run in &fix.still_breaks {
+            let paused = || scenario_with(&self.written, &run.changes).filter(only_pauses_worker);
+            if Sought::Damage.ask(runner, &paused)? == Some(Violation::Unsafe) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the run that a claim shows: the limit of what it excludes, or its example.
@@ -131,14 +153,22 @@ impl Fixed {
             }
         }
         let claim = claim.about(&goal.run.changes).shown_by([goal.run.changes.as_slice(), &changes].concat());
-        if failure.occurs_in(&judged) {
+        // An example of a longer fault is no news if the fault already does damage as it is.
+        let is_news =
+            claim.basis != Basis::Example || fix.still_breaks.iter().all(|run| run.origin != Origin::Remains);
+        if failure.occurs_in(&judged) && is_news {
             fix.still_breaks.splice(..0, self.failed_run(claim, judged));
         }
         Ok(())
     }
 }
 
+fn only_pauses_worker(scenario: &Scenario) -> bool {
+    let faults: Vec<&Fault> = scenario.fault.iter().filter(|fault| fault.enabled()).collect();
+    matches!(faults[..], [Fault::Pause(pause)] if scenario.worker.iter().any(|worker| worker.name == pause.on))
+}
+
 /// Returns a length of a fault that the durations of a repaired scenario do not outlast.
-pub(super) fn much_longer(fault: &Fault, repaired: &Scenario) -> Span {
+fn much_longer(fault: &Fault, repaired: &Scenario) -> Span {
     fault.span().unwrap_or_default().0.times(3).max(catalogue::Lengths::of(repaired).long)
 }

@@ -7,17 +7,15 @@ use document::{Document, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
 
-use super::breaks::much_longer;
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::labels::{name, phrase};
 use super::purpose::removes_cause;
-use super::variations::{harm, with_length};
-use super::{Failure, Fix, tuned};
-use crate::kit::protection::KEY_RETENTION;
-use crate::kit::remedy_set::{changes_of, is_leader, remedy_set};
+use super::variations::harm;
+use super::{Failure, Fix, Purpose, tuned};
+use crate::kit::remedy_set::{changes_of, completed, has_searched_duration, is_leader, remedy_set};
 use crate::kit::runner::{Runner, Step};
-use crate::kit::trial::{changed, remedied, scenario_with};
+use crate::kit::trial::{remedied, scenario_with};
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]
@@ -48,7 +46,6 @@ pub(super) struct Tried {
 pub(super) struct Fails {
     /// Number of other starts of the fault with the same failure.
     pub(super) at_other_starts: usize,
-    pub(super) with_longer_fault: bool,
     /// True if the run without faults has any failure.
     pub(super) without_faults: bool,
 }
@@ -75,23 +72,26 @@ impl Tried {
 impl Candidate {
     /// Returns the edits, and those that they need.
     pub(super) fn remedies(&self, document: &Document, duration: Option<Span>) -> Option<Vec<Remedy>> {
-        if self.of_lint.is_some() {
-            return self.of_lint.clone();
+        if let Some(remedies) = &self.of_lint {
+            return completed(document, remedies);
         }
         remedy_set(document, &self.kinds, duration)
     }
 
+    /// Returns true if the remedies could repair a run only by moving its events past the fault.
+    pub(super) fn can_be_luck(&self, goal: &Goal) -> bool {
+        matches!(goal.run.failure, Failure::Damage | Failure::Lost)
+            && self.kinds.iter().all(|kind| kind.role() != Role::Correction && !kind.is_store_check())
+    }
+
     /// Returns the durations to try; a single `None` if there is nothing to search.
     pub(super) fn durations(&self, subject: &Subject, goal: &Goal) -> Vec<Option<Span>> {
-        if self.of_lint.is_some() || self.kinds.iter().all(|kind| kind.role() != Role::Duration) {
+        if self.of_lint.is_some() || !self.kinds.iter().copied().any(has_searched_duration) {
             return vec![None];
         }
         let mut remedies = self.remedies(&goal.document, None).into_iter().flatten();
-        let searched = remedies.find(|remedy| remedy.kind.role() == Role::Duration);
+        let searched = remedies.find(|remedy| has_searched_duration(remedy.kind));
         let Some(Remedy { kind, durations, .. }) = searched else { return Vec::new() };
-        if kind == RemedyKind::LongerRetention && goal.is_open_ended {
-            return vec![Some(KEY_RETENTION)];
-        }
         let mut skipped = 0;
         if kind == RemedyKind::ShorterLease && goal.run.failure == Failure::Stuck {
             // Leases far above the goal would take the longest runs, and leave the lock stuck.
@@ -177,6 +177,7 @@ impl Attempt<'_> {
         };
         let (Some(best), Some(cost)) = (best, cost) else { return Ok(tried) };
         let changes = changes_of(&remedies);
+        let fails_at_most_starts = best.fails.at_other_starts * 2 > goal.other_starts.len();
         let known = errors(&subject.document);
         let fix = Fix {
             name: name(&remedies),
@@ -186,7 +187,7 @@ impl Attempt<'_> {
             cost,
             repairs: candidate.goal,
             removes: best.removes,
-            is_luck: best.is_luck,
+            is_luck: best.is_luck || (fails_at_most_starts && candidate.can_be_luck(goal)),
             has_unchecked_store: fixed().is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
             after: best.after,
             shares: None,
@@ -200,23 +201,9 @@ impl Attempt<'_> {
             changes,
             remedies,
         };
-        let with_longer_fault = fix.removes && self.fails_with_longer_fault(runner, &fix)?;
-        Ok(Tried {
-            fails: Fails { with_longer_fault, ..best.fails },
-            fix: (fix.removes || fix.lint_error.is_none()).then_some(fix),
-            ..tried
-        })
-    }
-
-    /// Returns true if damage is back when the run's own fault lasts longer. Any lock is lost or stuck in a long enough one.
-    fn fails_with_longer_fault(&self, runner: &mut Runner, fix: &Fix) -> Step<bool> {
-        let Goal { run, document, fault, .. } = self.goal;
-        let (Some(fault), Failure::Damage) = (fault, run.failure) else { return Ok(false) };
-        let longer = || {
-            let repaired = changed(document, &fix.changes)?;
-            scenario_with(&repaired, &[with_length(fault, much_longer(fault, &repaired.scenario().ok()?))])
-        };
-        Ok(runner.settled(&longer)?.is_some_and(|run| run.assessment.is_unsafe))
+        // A check that leaves some of the damage does not make the incident harmless.
+        let may_be_partial = fix.lint_error.is_none() && fix.purpose_in(&goal.run) == Purpose::Prevent;
+        Ok(Tried { fails: best.fails, fix: (fix.removes || may_be_partial).then_some(fix), ..tried })
     }
 
     /// Returns the result of one duration, if it helps more than the best one so far and makes nothing worse.
@@ -302,7 +289,7 @@ impl Attempt<'_> {
             .filter(|_| removes && !candidate.kinds.contains(&RemedyKind::ForceUnlock))
         {
             let other = runner.settled(&|| scenario_with(&self.fixed(&goal.document, duration)?, start))?;
-            failing += usize::from(other.is_none_or(|other| failure.occurs_in(&other)));
+            failing += usize::from(other.map_or(!runner.is_spent(), |other| failure.occurs_in(&other)));
         }
         let is_luck = removes
             && failure == Failure::Damage
@@ -310,7 +297,7 @@ impl Attempt<'_> {
             && candidate.kinds[0].role() != Role::Correction
             && repaired().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
         let without_faults = calm.losses > 0 || Failure::of(calm.assessment).is_some();
-        let fails = Fails { at_other_starts: failing, without_faults, ..Fails::default() };
+        let fails = Fails { at_other_starts: failing, without_faults };
         Ok(Some(Helpful { duration, after, written, removes, is_luck, fails }))
     }
 

@@ -1,13 +1,13 @@
 //! Chooses the remedies to try.
 
-use document::model::Lock;
-use document::remedies::{Aim, RemedyKind as Kind, Role};
+use document::remedies::{Aim, RemedyKind as Kind, Role, Sort};
 
 use super::Failure;
 use super::candidate::{Candidate, Tried};
 use super::goal::Goal;
 use super::order::FIRST;
 use super::price::loses_host;
+use crate::kit::remedy_set::has_searched_duration;
 
 /// Durations of which the first makes room for the second.
 const DURATION_PAIRS: [[Kind; 2]; 4] = [
@@ -17,19 +17,28 @@ const DURATION_PAIRS: [[Kind; 2]; 4] = [
     [Kind::LongerLease, Kind::Margin],
 ];
 
+/// The order in which candidates are tried. Long runs leave budget for only a few.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    /// A shorter lease also shortens the runs.
+    Lease,
+    Setting,
+    Protection,
+    Lint,
+    Other,
+    OtherLock,
+}
+
 /// Returns false for remedies that could remove a failure only by moving events past the fault.
 fn can_repair(kind: Kind, goal: &Goal) -> bool {
     let failure = goal.run.failure;
     let keeps = failure != Failure::Stuck || goal.run.judged.losses > 0;
-    let is_of_store =
-        kind.role() == Role::Protection || ["check", "keys", "progress"].contains(&kind.topic());
-    if goal.needs_protection && !is_of_store {
+    if goal.needs_protection && !kind.is_store_check() {
         return false;
     }
     let fits_fault = match kind {
-        Kind::LongerRetention => false,
         Kind::LongerLease => !goal.outlasts_lease,
-        _ => kind.role() == Role::Duration,
+        _ => has_searched_duration(kind),
     };
     match kind.aim() {
         // These would help only because the assumed fault ends when it does.
@@ -45,25 +54,19 @@ fn can_repair(kind: Kind, goal: &Goal) -> bool {
 }
 
 /// Returns the remedies of the catalogue that apply, and the fixes of lint.
-pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
+pub(super) fn singles(index: usize, goal: &Goal, protections: &[Vec<Kind>]) -> Vec<Candidate> {
     let Ok(scenario) = goal.document.scenario() else { return Vec::new() };
     let mut remedies = goal.document.remedies(&scenario);
     remedies.retain(|remedy| can_repair(remedy.kind, goal));
     let applies = |kind: &Kind| remedies.iter().any(|remedy| remedy.kind == *kind);
     let mut sets: Vec<Vec<Kind>> = remedies.iter().map(|remedy| vec![remedy.kind]).collect();
-    match goal.run.failure {
-        // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
-        Failure::Damage if matches!(scenario.lock, Lock::MessageQueue(_)) => {
-            let time = [Kind::Renew, Kind::RenewLonger].into_iter().find(applies);
-            let keys = [Kind::IdempotencyKeys, Kind::UniqueKey].into_iter().find(applies);
-            sets.extend(time.zip(keys).map(|(time, keys)| vec![time, keys]));
-        }
-        Failure::Damage if goal.document.tokens_from_lock_service(&scenario).is_some() => {
-            sets.push(vec![Kind::Fence, Kind::Etcd])
-        }
-        // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
-        Failure::Stuck if applies(&Kind::Renew) => sets.push(vec![Kind::Renew, Kind::ShorterLease]),
-        _ => {}
+    if goal.run.failure == Failure::Damage {
+        sets.retain(|kinds| !protections.contains(kinds));
+        sets.extend_from_slice(protections);
+    }
+    // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
+    if goal.run.failure == Failure::Stuck && applies(&Kind::Renew) {
+        sets.push(vec![Kind::Renew, Kind::ShorterLease]);
     }
     // A lost host closes no connection, so its lock ends only when the server's keepalives fail.
     if goal.run.failure != Failure::Damage && applies(&Kind::ConnectionLock) && loses_host(&scenario) {
@@ -83,15 +86,24 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
             });
         }
     }
-    // Long runs leave budget for few candidates. Protection comes first, and then the lease, which is the usual cause of a
-    // long run. Known mistakes come before guesses. Other searches of a duration must not take the budget of the changes
-    // that need one run.
-    kernel::order::by_key(&mut all, |one| match one.kinds[0] {
-        kind if kind.topic() == "store" && goal.run.failure == Failure::Damage => 0,
-        _ if one.kinds.contains(&Kind::ShorterLease) => 1,
-        _ if one.of_lint.is_some() => 2,
-        kind if kind.role() != Role::Duration => 3,
-        _ => 4,
+    let has_sort =
+        |kind: &Kind, sort| remedies.iter().any(|remedy| (remedy.kind, remedy.sort) == (*kind, sort));
+    kernel::order::by_key(&mut all, |one| {
+        let turn = if one.of_lint.is_some() {
+            Turn::Lint
+        } else if one.kinds.contains(&Kind::ShorterLease) {
+            Turn::Lease
+        } else if one.kinds.iter().all(|kind| has_sort(kind, Sort::Setting)) {
+            Turn::Setting
+        } else if one.kinds.iter().any(|kind| has_sort(kind, Sort::OtherLock)) {
+            Turn::OtherLock
+        } else if one.kinds[0].is_store_check() && goal.run.failure == Failure::Damage {
+            Turn::Protection
+        } else {
+            Turn::Other
+        };
+        // The search of a duration must not take the budget of the changes that need one run.
+        (turn, has_searched_duration(one.kinds[0]))
     });
     all
 }
@@ -150,9 +162,6 @@ pub(super) fn combinations(index: usize, goal: &Goal, tried: &[Tried], size: usi
             {
                 add([kinds.as_slice(), &[kind]].concat());
             }
-        }
-        if kinds[0] == Kind::Fence {
-            add([kinds.as_slice(), &[Kind::ClaimAtStart]].concat());
         }
         if kinds == &[Kind::Renew] {
             add(vec![Kind::Renew, Kind::ShorterLease]);

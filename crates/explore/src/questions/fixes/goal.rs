@@ -32,7 +32,7 @@ pub(super) struct Subject {
     /// True if the scenario's own faults only cause a takeover that works, and another fault does damage.
     pub(super) is_by_design: bool,
     /// The checks that the stores could get, the most usual one first.
-    pub(super) protections: Vec<RemedyKind>,
+    pub(super) protections: Vec<Vec<RemedyKind>>,
     pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,

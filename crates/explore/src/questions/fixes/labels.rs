@@ -14,7 +14,7 @@ use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::survey::Hit;
 use crate::questions::counterexample::SingleFault;
 
-pub(crate) const BUDGET_ENDED: &str = "The budget ended before all other faults were tried.";
+pub(crate) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
 pub(crate) const RESTARTS: &str = "the lock service restarts";
 pub(crate) const NO_FAULT: &str = "no fault occurs";
 
@@ -80,17 +80,15 @@ pub(super) fn left_out(
         out.push("After the scenario's own crash, the takeover works as designed.".to_owned());
     }
     if search.flaw.is_none() {
+        out.extend(
+            search.repeat.iter().map(|fault| format!("{} {IDEMPOTENT}", faults::repeated_write(fault))),
+        );
         if let Some(fault) = lost_grant {
             let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));
             out.push(format!("If {clause}{size}, the lock service loses a grant."));
         }
-        out.extend(search.is_cut_short.then(|| BUDGET_ENDED.to_owned()));
+        out.extend(search.is_cut_short.then(|| NOT_ALL_TRIED.to_owned()));
         out.extend(faults::not_tried(scenario));
-        out.extend(
-            search
-                .repeats_write
-                .then(|| format!("A holder that repeats its own write is left out. {IDEMPOTENT}")),
-        );
     }
     if run.longest_idle > Span::from_secs(1) && scenario.fault.iter().any(Fault::enabled) {
         out.push(format!(

@@ -4,7 +4,7 @@
 //! [`CounterexampleSearch`](crate::CounterexampleSearch) for one fault that does damage. It simulates the
 //! entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
 //! Those that help are examined with other starts, with longer faults and with other faults, and the results decide
-//! their [`Purpose`] and their order.
+//! their order. The catalogue states their [`Purpose`].
 //!
 //! ```
 //! use document::Document;
@@ -120,7 +120,8 @@ pub struct Fix {
     pub repairs: usize,
     /// True if it removes the failure from that run, false if it only reduces it.
     pub removes: bool,
-    /// True if that run has no damage only by luck: no store checks anything, and two workers still work at once.
+    /// True if that run is repaired only by luck: two workers still work at once and no store checks anything, or most other
+    /// starts of the fault fail as before.
     pub is_luck: bool,
     /// True if a store still checks nothing.
     pub has_unchecked_store: bool,
@@ -130,8 +131,8 @@ pub struct Fix {
     pub shares: Option<Shares>,
     /// Faults that defeat the fix.
     pub still_breaks: Vec<FailedRun>,
-    /// Number of settled runs in which other faults were tried. 0 if the budget ended before they had shown
-    /// anything.
+    /// Number of settled runs in which other faults were tried. 0 if the budget ended before each usual fault of a holder
+    /// and of a server had one.
     pub other_faults: u64,
     /// Claims about the varied values.
     pub claims: Vec<Claim>,
@@ -231,7 +232,7 @@ impl Fix {
     }
 
     /// Returns true if a fault defeats the fix other than by a holder's repeated write.
-    fn is_defeated(&self) -> bool {
+    pub(crate) fn is_defeated(&self) -> bool {
         self.still_breaks.iter().any(|run| run.origin != Origin::RepeatedWrite)
     }
 
@@ -335,6 +336,11 @@ impl Shares {
     pub(crate) fn is_free_of(&self, failure: Failure) -> bool {
         let counts = |other: &Failure| *other == failure || failure.is_hidden_by(*other);
         self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
+    }
+
+    /// Returns true if a failure is about as frequent as before.
+    fn is_like(&self, before: &Self, failure: Failure) -> bool {
+        before.of(failure) > 0.0 && self.of(failure) >= before.of(failure) * (1.0 - DAMAGE_NOISE)
     }
 
     /// Returns true if damage has become more frequent, or else the worst failure whose share clearly differs. A wait for

@@ -8,7 +8,7 @@ use document::remedies::{RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::{Goal, Subject};
-use super::{Failure, Fix, Origin, Purpose, Shares};
+use super::{Fix, Origin, Purpose, Shares};
 use crate::kit::trial::remedied;
 
 /// Number of fixes that a reader looks at.
@@ -19,43 +19,23 @@ const PER_PURPOSE_MAX: usize = 4;
 /// The sort key. Its fields count in this order, and the least key is the best fix.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
+    is_luck: bool,
+    /// A tried fault defeats this protection. Some fault defeats every prevention, so none has this.
+    is_unsound: bool,
+    changes_service: bool,
     /// Index of the repaired run. The scenario as written comes first.
     run: usize,
-    is_no_cure: bool,
+    is_partial: bool,
     /// Lint combines changes that the catalogue also has one by one.
     is_of_lint: bool,
-    remainder: Remainder,
-    adds_risk: bool,
-    defeat: Defeat,
-    place_among_protections: usize,
+    /// The place of a protection among the checks. Preventions have the corrections first.
+    group: usize,
+    /// Some failure remains at other starts or without a fault, or is new.
+    has_drawback: bool,
     sort: Sort,
-    /// The run without faults keeps some failure, such as a lost lock.
-    fails_without_faults: bool,
     parts: usize,
     restores_no_default: bool,
     place_in_catalogue: Option<RemedyKind>,
-}
-
-/// Extent to which a failure remains.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Remainder {
-    None,
-    AtOtherStarts,
-    InRun,
-    /// The repaired run avoids it only by its timing.
-    Luck,
-}
-
-/// Result of trying other faults.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Defeat {
-    /// A holder that repeats its own write does not count, as in the other searches.
-    None,
-    NotTried,
-    ByOtherFault,
-    /// A store would still accept a stale write.
-    UncheckedStore,
-    ByLongerFault,
 }
 
 /// The tried candidates, and the results without a fix. `shares` are those of the subject.
@@ -82,25 +62,7 @@ impl Order<'_> {
         }
     }
 
-    /// Leaves only the protections if each prevention would replace the damage by damage from another fault.
-    pub(super) fn drop_harmful_preventions(&self, indices: &mut Vec<usize>) {
-        let fix_of = |index: &usize| self.tried[*index].fix.as_ref();
-        let protects = |fix: &Fix| self.purpose(fix) == Purpose::Protect;
-        let replaces_damage = |fix: &Fix| {
-            self.goals[fix.repairs].run.failure == Failure::Damage
-                && fix.remedies[0].kind.role() != Role::Correction
-                && fix
-                    .still_breaks
-                    .iter()
-                    .any(|run| (run.origin, run.failure) == (Origin::New, Failure::Damage))
-        };
-        let fixes = || indices.iter().filter_map(fix_of);
-        if fixes().any(protects) && fixes().all(|fix| protects(fix) || replaces_damage(fix)) {
-            indices.retain(|index| fix_of(index).is_some_and(protects));
-        }
-    }
-
-    fn purpose(&self, fix: &Fix) -> Purpose {
+    pub(super) fn purpose(&self, fix: &Fix) -> Purpose {
         fix.purpose_in(&self.goals[fix.repairs].run)
     }
 
@@ -121,32 +83,43 @@ impl Order<'_> {
         let fix = one.fix.as_ref()?;
         let goal = &self.goals[fix.repairs];
         let run = &goal.run;
-        let purpose = self.purpose(fix);
-        // A duration helps only against faults up to some size, also if that size is no length, as for a clock's jump.
-        let needs_fault = self.subject.without_faults.is_some_and(|calm| !run.failure.occurs_in(&calm));
-        let outlasts_fault = (purpose, run.failure) == (Purpose::Prevent, Failure::Damage)
-            && needs_fault
-            && !goal.outlasts_lease
-            && one.candidate.kinds[0].role() == Role::Duration;
-        let more_usual = self.subject.protections.iter().take_while(|kind| **kind != one.idea());
-        let creates_failure = fix.still_breaks.iter().any(|run| run.origin == Origin::New)
-            || fix.new_failure(&run.judged, self.shares).is_some();
-        let remainder = remainder(one, fix, goal);
+        let protects = self.purpose(fix) == Purpose::Protect;
+        let kinds = &one.candidate.kinds;
+        let group = if protects {
+            self.subject.protections.iter().take_while(|check| *check != kinds).count()
+        } else {
+            usize::from(!self.is_correction(kinds[0], goal))
+        };
+        let remains = one.fails.at_other_starts > 0
+            || one.fails.without_faults
+            || fix.shares.is_some_and(|shares| shares.of(run.failure) > 0.0);
+        let adds_risk = fix.still_breaks.iter().any(|run| run.origin == Origin::New)
+            || fix.new_failure(&run.judged, self.shares).is_some()
+            || fix.lint_error.is_some();
         Some(Rank {
+            is_luck: fix.is_luck,
+            is_unsound: protects && fix.is_defeated(),
+            changes_service: fix.remedies.iter().any(|remedy| remedy.sort == Sort::OtherLock),
             run: fix.repairs,
-            is_no_cure: remainder >= Remainder::InRun,
+            is_partial: !fix.removes,
             is_of_lint: one.candidate.of_lint.is_some(),
-            remainder,
-            // An operator can take a slow holder for a dead one.
-            adds_risk: creates_failure || fix.lint_error.is_some() || fix.needs_operator(),
-            defeat: if outlasts_fault { Defeat::ByLongerFault } else { defeat(one, fix, purpose) },
-            place_among_protections: if purpose == Purpose::Protect { more_usual.count() } else { 0 },
+            group,
+            // An operator has to act after each fault, and can take a slow holder for a dead one.
+            has_drawback: remains || adds_risk || fix.needs_operator(),
             sort: fix.sort(),
-            fails_without_faults: one.fails.without_faults,
-            parts: one.candidate.kinds.len(),
+            parts: kinds.len(),
             restores_no_default: !fix.remedies[0].is_toward_default,
-            place_in_catalogue: one.candidate.kinds.iter().copied().max(),
+            place_in_catalogue: kinds.iter().copied().max(),
         })
+    }
+
+    /// Returns true if a remedy corrects a mistake. Any remedy does if the failure needs no fault, or if the job outlasts its lease.
+    fn is_correction(&self, kind: RemedyKind, goal: &Goal) -> bool {
+        let needs_no_fault =
+            self.subject.without_faults.is_some_and(|calm| goal.run.failure.occurs_in(&calm));
+        kind.role() == Role::Correction
+            || needs_no_fault
+            || (kind == RemedyKind::LongerLease && goal.outlasts_lease)
     }
 
     /// Returns true if a candidate is worth listing after better ones.
@@ -168,8 +141,9 @@ impl Order<'_> {
             .filter(|(_, other)| other.repairs == fix.repairs && self.purpose(other) == purpose)
             .count();
         let has_room = for_same_run < if fix.repairs == 0 { PER_PURPOSE_MAX } else { 1 };
-        let is_variation =
-            better().any(|(other, its)| one.is_variation_of(other) || its.changes == fix.changes);
+        let is_variation = better().any(|(other, its)| {
+            (self.purpose(its) == purpose && one.is_variation_of(other)) || has_same_changes(its, fix)
+        });
         // Several changes are too much to ask for if they only reduce the failure.
         let is_too_much = !fix.removes
             && one.candidate.kinds.len() > 1
@@ -178,37 +152,9 @@ impl Order<'_> {
     }
 }
 
-fn remainder(one: &Tried, fix: &Fix, goal: &Goal) -> Remainder {
-    let fails_at_most_starts = one.fails.at_other_starts * 2 > goal.other_starts.len();
-    // An operator repairs one run, and has to act again after each other fault.
-    let is_in_varied_runs =
-        fix.needs_operator() || fix.shares.is_some_and(|shares| shares.of(goal.run.failure) > 0.0);
-    if !fix.removes {
-        Remainder::InRun
-    } else if fix.is_luck || fails_at_most_starts {
-        Remainder::Luck
-    } else if one.fails.at_other_starts > 0 || is_in_varied_runs {
-        Remainder::AtOtherStarts
-    } else {
-        Remainder::None
-    }
-}
-
-fn defeat(one: &Tried, fix: &Fix, purpose: Purpose) -> Defeat {
-    if one.fails.with_longer_fault {
-        Defeat::ByLongerFault
-    } else if purpose == Purpose::Prevent {
-        // Other faults are a matter for the protection.
-        Defeat::None
-    } else if fix.has_unchecked_store {
-        Defeat::UncheckedStore
-    } else if fix.is_defeated() {
-        Defeat::ByOtherFault
-    } else if fix.other_faults == 0 {
-        Defeat::NotTried
-    } else {
-        Defeat::None
-    }
+fn has_same_changes(one: &Fix, other: &Fix) -> bool {
+    one.changes.len() == other.changes.len()
+        && one.changes.iter().all(|change| other.changes.contains(change))
 }
 
 /// Returns true if `part` changes nothing after `whole`.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use document::model::{At, FaultKind};
+use document::model::{At, Fault, FaultKind, Scenario};
 use kernel::Span;
 
 use super::breaks::{EFFORT, Fixed};
@@ -10,8 +10,8 @@ use super::goal::{Goal, Subject};
 use super::labels::{RESTARTS, example};
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::added_fault::HolderFault;
-use crate::kit::catalogue::{Entry, Role};
-use crate::kit::claim::{Claim, Witness};
+use crate::kit::catalogue::{Entry, KINDS, Role};
+use crate::kit::claim::{Basis, Claim, Witness};
 use crate::kit::new_fault::{Form, faults_of};
 use crate::kit::probe::{Depth, first_damage};
 use crate::kit::runner::{Runner, Step, Work};
@@ -34,6 +34,19 @@ fn is_usual(entry: &Entry) -> bool {
     entry.role != Role::Servers && Bounds::default().kinds.contains(&entry.fault.form.kind())
 }
 
+/// Returns true for the long faults of the holder and of the lock service. The first server stands for the others.
+fn is_basic(entry: &Entry, scenario: &Scenario) -> bool {
+    let is_of_service = !entry.fault.on.is_empty() && entry.fault.on.first() == scenario.lock.nodes().first();
+    entry.is_long && KINDS.contains(&entry.fault.form.kind()) && (entry.role == Role::Holder || is_of_service)
+}
+
+/// Returns the kind of the fault from which a failure comes. A clock that is wrong from the start counts as a jump.
+fn own_kind(scenario: &Scenario, goal: &Goal) -> Option<FaultKind> {
+    let fault = goal.fault.as_ref().or_else(|| scenario.fault.iter().find(|fault| fault.enabled()));
+    let has_offset = scenario.host.iter().any(|host| host.wall_offset.0 != 0);
+    fault.map(Fault::kind).or(has_offset.then_some(FaultKind::ClockJump))
+}
+
 fn is_restart(entry: &Entry) -> bool {
     (entry.role, entry.fault.form) == (Role::Servers, Form::Crash) && !entry.fault.on.is_empty()
 }
@@ -53,39 +66,77 @@ impl Fixed {
     ) -> Step<()> {
         let begun = runner.spent.runs;
         let Some(survey) = Survey::ask(runner, &self.written)? else { return Ok(()) };
-        let repeat = survey.repeated_write(runner)?;
-        let own =
-            fix.still_breaks.first().filter(|own| own.failure == Failure::Damage).and_then(FailedRun::size);
-        for (kind, faults) in [(FaultKind::Pause, PAUSES), (FaultKind::Partition, &[HolderFault::Partition])]
+        let own_kind = own_kind(&self.scenario, goal);
+        // Pauses and partitions have their own searches below, which find the shortest one.
+        if let Some(
+            kind @ (FaultKind::ClockJump
+            | FaultKind::ClockDrift
+            | FaultKind::Crash
+            | FaultKind::Failover
+            | FaultKind::Delay),
+        ) = own_kind
+            && !fix.is_defeated()
         {
+            let is_of_kind = |entry: &Entry| entry.fault.form.kind() == kind;
+            let run = runner.within(runner.share(3), |runner| {
+                self.first_flaw(runner, subject, &survey, &is_of_kind, STARTS)
+            })?;
+            fix.still_breaks.extend(run);
+        }
+        let has_own_limit = fix.is_defeated();
+        // Long runs leave budget for little else, so each usual fault gets one run before any gets more.
+        let is_basic = |entry: &Entry| is_basic(entry, &self.scenario);
+        let basic =
+            if has_own_limit { None } else { self.first_flaw(runner, subject, &survey, &is_basic, 1)? };
+        let has_tried_basics = !runner.is_spent();
+        let repeat = survey.repeated_write(runner)?;
+        let mut of_holder = [(FaultKind::Pause, PAUSES), (FaultKind::Partition, &[HolderFault::Partition])];
+        if own_kind == Some(FaultKind::Partition) {
+            of_holder.reverse();
+        }
+        for (kind, faults) in of_holder {
             let Some(run) = self.shortest(runner, subject, &survey, faults)? else { continue };
-            // A fault like the run's own one is news only if it is clearly shorter.
-            let is_like_own = goal.fault.as_ref().is_some_and(|fault| fault.kind() == kind);
-            if !is_like_own || own.is_none_or(|own| run.size() < Some(own.scaled(9, 10))) {
-                fix.still_breaks.push(run);
+            let is_like_own = own_kind == Some(kind) && has_own_limit;
+            match fix.still_breaks.first_mut().filter(|own| is_like_own && own.failure == Failure::Damage) {
+                // A fault like the run's own one is news only if it is clearly shorter.
+                Some(own) if run.size() >= own.size().map(|size| size.scaled(9, 10)) => {}
+                Some(own) if own.claim.basis == Basis::Example => *own = run,
+                _ => fix.still_breaks.push(run),
             }
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            let mut run = self.first_flaw(runner, subject, &survey, &is_restart)?;
+            let mut run = self.first_flaw(runner, subject, &survey, &is_restart, STARTS)?;
             if run.is_none() {
                 run = self.with_restart(runner, subject, &survey)?;
             }
+            let is_news =
+                |run: &FailedRun| fix.still_breaks.iter().all(|known| known.condition != run.condition);
+            let run = run.filter(is_news);
             fix.still_breaks.extend(run);
         }
-        if fix.still_breaks.len() < BREAKS_MAX {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_jump_of_servers)?);
+        if fix.still_breaks.len() < BREAKS_MAX && !(own_kind == Some(FaultKind::ClockJump) && has_own_limit) {
+            fix.still_breaks.extend(self.first_flaw(
+                runner,
+                subject,
+                &survey,
+                &is_jump_of_servers,
+                STARTS,
+            )?);
         }
         if !fix.is_defeated() {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual)?);
+            fix.still_breaks.extend(basic);
+        }
+        if !fix.is_defeated() {
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual, STARTS)?);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
             fix.still_breaks.extend(repeat.map(|hit| self.run_of(&hit, Origin::RepeatedWrite)));
         }
-        // A sample that the budget has cut short must not read as one in which nothing broke.
-        if fix.is_defeated() || !runner.is_cut_short {
+        if fix.is_defeated() || has_tried_basics {
             fix.other_faults = runner.spent.runs - begun;
         }
-        if fix.still_breaks.is_empty() && !runner.is_cut_short {
+        // A sample that the budget has cut short must not read as one in which nothing broke.
+        if !fix.is_defeated() && !runner.is_cut_short {
             fix.claims.push(safe_up_to(HolderFault::Pause, survey.lengths.longest));
         }
         Ok(())
@@ -102,8 +153,9 @@ impl Fixed {
         subject: &Subject,
         survey: &Survey,
         is_chosen: &dyn Fn(&Entry) -> bool,
+        starts: u64,
     ) -> Step<Option<FailedRun>> {
-        let Some(hit) = survey.damage(runner, is_chosen, STARTS)?.flaw else { return Ok(None) };
+        let Some(hit) = survey.damage(runner, is_chosen, starts)?.flaw else { return Ok(None) };
         let mut run = self.run_of(&hit, Origin::Remains);
         let is_same =
             |entry: &Entry| (entry.role, entry.fault.form.kind()) == (hit.role, hit.fault.form.kind());

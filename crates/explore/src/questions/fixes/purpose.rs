@@ -1,9 +1,9 @@
 //! The two purposes of a fix. A longer lease makes an incident rarer and a fence makes it harmless, so neither is the better one.
 
-use document::Owner;
 use kernel::Span;
 use scenario::{Data, Judged};
 
+use super::order::FIRST;
 use super::{FailedRun, Fix, Fixes};
 use crate::kit::outcome::Failure;
 
@@ -11,9 +11,9 @@ use crate::kit::outcome::Failure;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Purpose {
-    /// The repaired run no longer has the lost lock or the second holder, or it has a shorter wait.
+    /// A correction, a duration or another lock makes the incident rarer or shorter.
     Prevent,
-    /// The incident still happens, but does less damage or none.
+    /// The store decides which writes count, so that the incident does no damage.
     Protect,
 }
 
@@ -23,19 +23,14 @@ impl Purpose {
 }
 
 impl Fix {
-    /// Returns the purpose of this entry of `fixes`, by the runs with and without it.
+    /// Returns the purpose of this entry of `fixes`, which the catalogue states.
     pub fn purpose(&self, fixes: &Fixes) -> Purpose {
         fixes.failures.get(self.repairs).map_or(Purpose::Protect, |run| self.purpose_in(run))
     }
 
     pub(super) fn purpose_in(&self, run: &FailedRun) -> Purpose {
-        // If the lock has worked, as for a job that two holders run one after the other, only a store can absorb the incident.
-        let leaves_stores = || self.changes.iter().all(|change| change.target().owner() != Owner::Store);
-        if removes_cause(run, &self.after).unwrap_or_else(leaves_stores) {
-            Purpose::Prevent
-        } else {
-            Purpose::Protect
-        }
+        let has_check = self.remedies.iter().any(|remedy| remedy.kind.is_store_check());
+        if has_check && damages_data(run) { Purpose::Protect } else { Purpose::Prevent }
     }
 }
 
@@ -44,12 +39,21 @@ impl Fixes {
     pub fn with_purpose(&self, purpose: Purpose) -> impl Iterator<Item = &Fix> {
         self.fixes.iter().filter(move |fix| fix.purpose(self) == purpose)
     }
+
+    /// Returns the fixes that a short answer shows for a purpose: at most three, and none that works only by luck.
+    pub fn recommended(&self, purpose: Purpose) -> impl Iterator<Item = &Fix> {
+        self.with_purpose(purpose).filter(|fix| !fix.is_luck).take(FIRST)
+    }
+}
+
+fn damages_data(run: &FailedRun) -> bool {
+    run.failure == Failure::Damage && run.judged.assessment.data != Data::NotModelled
 }
 
 /// Returns true if the run `after` a fix lacks what went wrong with the lock; `None` if nothing did.
 pub(super) fn removes_cause(run: &FailedRun, after: &Judged) -> Option<bool> {
     let before = &run.judged;
-    if run.failure != Failure::Damage || before.assessment.data == Data::NotModelled {
+    if !damages_data(run) {
         return Some(true);
     }
     let keeps_lock = has_lost_lock(before) && !has_lost_lock(after);

@@ -17,7 +17,7 @@ use super::order::Order;
 use super::outage::blocked_run;
 use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, varied};
-use super::{Cost, Failure, Fix, Fixes, choice};
+use super::{Cost, Failure, Fix, Fixes, Purpose, choice};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
@@ -90,7 +90,8 @@ enum Output {
     Tried(Box<Tried>),
     /// With the index of the candidate.
     Varied(usize, Box<Fix>),
-    Examined(usize, Box<Fix>),
+    /// Without the fix if it does not serve its purpose.
+    Examined(usize, Option<Box<Fix>>),
 }
 
 /// The first runs of the scenario.
@@ -234,7 +235,6 @@ impl FixSearch {
         search.collect();
         let mut listed =
             if search.round < Round::Prices { search.order().chosen() } else { search.listed.clone() };
-        search.order().drop_harmful_preventions(&mut listed);
         search.order().sort(&mut listed);
         search.found.runs += search.prices.iter().map(|price| price.work().runs).sum::<u64>();
         let Self { subject, goals, tried, found, .. } = search;
@@ -310,14 +310,18 @@ impl FixSearch {
                     }
                     self.tried.push(*tried);
                 }
-                Some(Output::Varied(index, fix)) => {
-                    let is_worse = fix.shares.zip(subject.shares()).is_some_and(|(after, before)| {
-                        after.is_worse_than(&before, self.goals[fix.repairs].run.failure)
-                    });
+                Some(Output::Varied(index, mut fix)) => {
+                    let (goal, shares) = (&self.goals[fix.repairs], fix.shares.zip(subject.shares()));
+                    let is_worse =
+                        shares.is_some_and(|(after, before)| after.is_worse_than(&before, goal.run.failure));
+                    let is_as_frequent =
+                        shares.is_some_and(|(after, before)| after.is_like(&before, goal.run.failure));
+                    fix.is_luck |=
+                        fix.removes && is_as_frequent && self.tried[index].candidate.can_be_luck(goal);
                     (self.tried[index].fix, self.tried[index].is_varied) =
                         ((!is_worse).then_some(*fix), true);
                 }
-                Some(Output::Examined(index, fix)) => self.tried[index].fix = Some(*fix),
+                Some(Output::Examined(index, fix)) => self.tried[index].fix = fix.map(|fix| *fix),
                 None => {}
             }
         }
@@ -501,7 +505,7 @@ impl FixSearch {
     fn plan(&mut self, size: usize) -> Round {
         for (index, goal) in self.goals.iter().enumerate() {
             self.untried.extend(match size {
-                1 => choice::singles(index, goal),
+                1 => choice::singles(index, goal, &self.subject.protections),
                 _ => choice::combinations(index, goal, &self.tried, size),
             });
         }
@@ -540,7 +544,7 @@ impl FixSearch {
 
     /// Returns the steps for the limits of one of the listed fixes.
     fn budget_of_limits(&self) -> u64 {
-        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 5)
+        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 6)
     }
 
     /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
@@ -597,11 +601,17 @@ impl FixSearch {
         let without_prices = self.budget_of_limits();
         self.take_prices();
         let budget = if self.is_budget_strict { self.budget_of_limits() } else { without_prices };
-        for (index, fix) in self.listed_fixes() {
+        let listed = self.listed_fixes();
+        let first_protection =
+            listed.iter().position(|(_, fix)| self.order().purpose(fix) == Purpose::Protect);
+        for (place, (index, fix)) in listed.into_iter().enumerate() {
+            // Most readers take the first of a purpose, so these are examined even if the budget is spent.
+            let is_first = place == 0 || Some(place) == first_protection;
+            let budget = if is_first { budget.max(self.budget / 5) } else { budget };
             let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
             let Some(fixed) = Fixed::new(&subject, &goal, &fix) else { continue };
             let part = move |runner: &mut Runner| {
-                Ok(Output::Examined(index, Box::new(fixed.examine(runner, &subject, &goal)?)))
+                Ok(Output::Examined(index, fixed.examine(runner, &subject, &goal)?.map(Box::new)))
             };
             self.add(budget, Arc::new(part));
         }

@@ -122,7 +122,7 @@ impl Range {
 
     /// Returns the search, which begins with these values.
     pub(super) fn search(&self, document: &Document, first: Vec<u64>) -> Option<StripSearch> {
-        Some(StripSearch::new(&changed(document, &self.setup())?, &self.vary).ok()?.beginning_with(first))
+        Some(StripSearch::of_own_path(&changed(document, &self.setup())?, &self.vary)?.beginning_with(first))
     }
 
     /// Returns the changes of the document for one value.

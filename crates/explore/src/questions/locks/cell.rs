@@ -100,6 +100,11 @@ impl Cell {
         !self.is_unsafe() && self.data <= Data::NotModelled && !self.is_at_risk
     }
 
+    /// Returns a sentence about a fault that makes a holder apply its own write twice, which no cell counts.
+    pub(crate) fn repeated_write(&self) -> Option<&str> {
+        self.found.repeated_write.as_deref()
+    }
+
     pub(crate) const fn harm(&self) -> Harm {
         self.found.worst.badness.harm
     }

@@ -109,6 +109,8 @@ pub(super) struct Found {
     /// First and last start of the fault.
     pub(super) starts: Steps,
     pub(super) runs: u64,
+    /// Sentence about a fault after which a holder of the user's own lock applies its write twice.
+    pub(super) repeated_write: Option<String>,
 }
 
 impl Found {
@@ -120,6 +122,7 @@ impl Found {
             idlest: if is_idler { later.idlest } else { self.idlest },
             availability: self.availability.max(later.availability),
             runs: self.runs + later.runs,
+            repeated_write: self.repeated_write.or(later.repeated_write),
             ..self
         }
     }
@@ -134,6 +137,7 @@ impl Found {
             "first_start": self.starts.0,
             "last_start": self.starts.1,
             "runs": self.runs,
+            "repeated_write": self.repeated_write,
         })
     }
 
@@ -145,6 +149,7 @@ impl Found {
             needs_no_fault: saved["needs_no_fault"].as_bool()?,
             starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
             runs: number(&saved["runs"])?,
+            repeated_write: saved["repeated_write"].as_str().map(str::to_owned),
         })
     }
 }

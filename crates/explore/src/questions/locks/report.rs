@@ -1,5 +1,7 @@
 //! A table with its cells, and how its locks stand against each other.
 
+use scenario::Data;
+
 use super::{Cell, Harm, LockFault, LockRow, LockTable, Token};
 use crate::kit::protection::{Protection, best_against};
 
@@ -43,12 +45,33 @@ impl<'a> LockReport<'a> {
         self.table.rows.iter().zip(self.cells.chunks(self.faults.len()))
     }
 
-    /// Returns the check that the fewest unsafe runs of one row defeat. The user's own row decides if it has a store.
-    pub(crate) fn protection(self) -> Option<Protection> {
+    /// Returns the row that the advice is about, and its cells. That is the user's own row if it has a store.
+    fn advised(self) -> Option<(&'a LockRow, &'a [Option<Cell>])> {
         let own = self.rows().find(|(row, _)| row.is_own() && !row.preset.store.is_empty());
-        let (row, cells) = own.or_else(|| self.rows().next())?;
-        let unsafe_cells = cells.iter().flatten().filter(|cell| cell.is_unsafe());
-        best_against(&row.document, &unsafe_cells.map(|cell| &cell.run).collect::<Vec<_>>())
+        own.or_else(|| self.rows().next())
+    }
+
+    /// Returns the check that the fewest unsafe runs of that row defeat.
+    pub(crate) fn protection(self) -> Option<Protection> {
+        let (row, cells) = self.advised()?;
+        let has_effect =
+            |cell: &&Cell| cell.is_unsafe() && (cell.harm() > Harm::LostGrant || !row.checks_writes());
+        let runs: Vec<_> = cells.iter().flatten().filter(has_effect).map(|cell| &cell.run).collect();
+        best_against(&row.document, &runs)
+    }
+
+    /// Returns true if the stores of that row check their writes already.
+    pub(crate) fn checks_writes(self) -> bool {
+        self.advised().is_some_and(|(row, _)| row.checks_writes())
+    }
+
+    /// Returns true if that row loses a grant, but its checks keep the data intact in every cell.
+    pub(crate) fn loses_only_grants(self) -> bool {
+        let Some((row, cells)) = self.advised() else { return false };
+        let keeps_data = |cell: &Cell| cell.data == Data::Intact && cell.harm() <= Harm::LostGrant;
+        row.checks_writes()
+            && cells.iter().all(|cell| cell.as_ref().is_some_and(keeps_data))
+            && cells.iter().flatten().any(|cell| cell.harm() == Harm::LostGrant)
     }
 
     pub(crate) fn standing(self) -> Standing<'a> {

@@ -153,6 +153,12 @@ impl LockRow {
         self.document.set("title", &self.title())
     }
 
+    /// Returns true if the row has stores, and each of them checks its writes.
+    pub(super) fn checks_writes(&self) -> bool {
+        let stores = self.document.scenario().map(|scenario| scenario.store).unwrap_or_default();
+        !stores.is_empty() && stores.iter().all(|store| !store.checks_nothing())
+    }
+
     pub(crate) fn is_own(&self) -> bool {
         self.lock == LockTable::OWN
     }

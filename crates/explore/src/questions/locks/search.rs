@@ -16,6 +16,7 @@ use super::found::{Badness, Found, Harm, Sample};
 use super::{Cell, LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Lengths, Role};
 use crate::kit::cover::Steps;
+use crate::kit::labels::faults;
 use crate::kit::new_fault::Form;
 use crate::kit::probe::{Depth, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
@@ -241,7 +242,11 @@ impl Column<'_> {
         let is_of_kind = |entry: &Entry| self.fault.includes(entry);
         let count = survey.entries.iter().filter(|entry| is_of_kind(entry)).count() as u64;
         let starts = (OWN_COST / (count * survey.steps).max(1)).clamp(OWN_STARTS.0, OWN_STARTS.1);
-        if let Some(hit) = survey.damage(runner, &is_of_kind, starts)?.flaw {
+        let damage = survey.damage(runner, &is_of_kind, starts)?;
+        if let Some(found) = &mut self.found {
+            found.repeated_write = damage.repeat.map(|hit| faults::repeated_write(&hit.fault));
+        }
+        if let Some(hit) = damage.flaw {
             self.add_if_worse(hit, true);
         }
         Ok(())
@@ -274,6 +279,7 @@ impl Column<'_> {
             needs_no_fault: self.survey.is_unsafe,
             starts: self.found.as_ref().map_or_else(|| self.claimed_starts(entry), |found| found.starts),
             runs: 1,
+            repeated_write: None,
         };
         self.found = Some(match self.found.take() {
             Some(found) => found.join(one),

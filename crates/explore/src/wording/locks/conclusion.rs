@@ -7,7 +7,7 @@ use document::text::{capitalised, join_words};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
 use crate::questions::fixes::labels::joined;
-use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
+use crate::questions::locks::{Adjustment, Cell, LockFault, LockReport, LockRow, LockTable, Standing};
 
 impl LockReport<'_> {
     /// Returns what holds for all locks, how they differ, what was not tried, and advice.
@@ -87,15 +87,27 @@ impl LockReport<'_> {
             return "Those runs do not settle, so open them to see what is still under way.".to_owned();
         }
         let has_presets = self.table.setup.has_presets;
+        let with_exception = |advice: &str| match self.cells.iter().flatten().find_map(Cell::repeated_write) {
+            Some(exception) => format!("{advice} {exception}"),
+            None => advice.to_owned(),
+        };
         if common.is_empty() && !best.is_empty() {
             return match (best.len(), best.iter().any(|row| row.is_own())) {
-                (1, true) => "Keep your lock.".to_owned(),
-                (1, false) => format!("Choose {}.", name(best[0])),
-                _ => "Among the safe ones, choose by the time in which nobody works.".to_owned(),
+                (1, true) => with_exception("Keep your lock."),
+                (1, false) => with_exception(&format!("Choose {}.", name(best[0]))),
+                _ => with_exception("Among the safe ones, choose by the time in which nobody works."),
             };
+        }
+        if self.loses_only_grants() {
+            return with_exception(
+                "The lock can be granted twice, but the store's check kept the data intact.",
+            );
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
         let Some(protection) = self.protection() else {
+            if self.checks_writes() {
+                return format!("{subject} enough, and no other check at the store repairs these runs.");
+            }
             return format!("{subject} enough by itself: the store has to reject stale and repeated writes.");
         };
         let action = joined(&protection.remedies, |remedy| &remedy.action);
