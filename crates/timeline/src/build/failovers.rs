@@ -33,7 +33,7 @@ fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     let (lack, verb) = match failover.how {
         Succession::Election => ("no leader", "is elected"),
         Succession::Promotion => ("no primary", "is promoted"),
-        Succession::Restart => ("no service", "restarts"),
+        Succession::Restart => ("no service", "serves"),
     };
     let mut texts = Vec::new();
     if let Some((next, since)) = failover.successor

@@ -397,6 +397,9 @@ impl<'a> Line<'a> {
 
     fn lasts_at(&self, block: &Block, at: SimTime) -> bool {
         let kind = self.run.kind(block);
+        if kind == FaultKind::Failover {
+            return block.until.is_some_and(|until| at <= until);
+        }
         // A crash ends a pause.
         let is_down = |process: &_| Stop::of(self.run.assessor, *process, at) == Some(Stop::Down);
         let has_crashed = matches!(&block.target, FaultTarget::Processes(all) if all.iter().all(is_down));
