@@ -110,10 +110,14 @@ fn the_summary_has_the_best_remedy_of_each_purpose_in_150_words_and_the_table_ha
         let purposes =
             ["prevent", "protect"].iter().filter(|purpose| all.iter().any(|fix| fix["purpose"] == **purpose));
         assert_eq!(summary.matches("\n   --set ").count(), purposes.count(), "{summary}");
-        assert_eq!(summary.matches("\n * ").count(), all.len(), "{summary}");
+        let shown = |purpose: &str| all.iter().filter(|fix| fix["purpose"] == purpose).count().min(3);
+        assert_eq!(summary.matches("\n * ").count(), shown("prevent") + shown("protect"), "{summary}");
+        let parts = summary.split("\n * ").map(|part| part.split("\n\n").next().unwrap());
+        let (others, first): (Vec<_>, Vec<_>) = parts.partition(|part| part.starts_with("Or: "));
+        assert!(others.iter().all(|other| other.lines().count() == 2), "each has its limit: {summary}");
         // The precondition, the code and the options follow the four lines of a remedy.
-        let answer =
-            summary.split("\n * ").flat_map(|part| part.split("\n\n").next().unwrap().lines().take(4));
+        let names = others.iter().flat_map(|other| other.lines().take(1));
+        let answer = first.iter().flat_map(|part| part.lines().take(4)).chain(names);
         assert!(answer.flat_map(str::split_whitespace).count() <= 150, "{summary}");
     }
     let table = good(&["fix", "leader-election-lost"]);

@@ -7,7 +7,6 @@ use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
 use super::strips::percent;
-use crate::kit::claim::{Claim, Varied};
 use crate::kit::outcome::Failure;
 use crate::kit::remedy_set::KEY_RETENTION;
 use crate::questions::fixes::goal::damage;
@@ -319,6 +318,9 @@ impl Fixes {
         if fix.has_unchecked_store && !names(Failure::Damage) {
             out.push("The store would still accept a stale write.".to_owned());
         }
+        if fix.has_untried_counter() {
+            out.push("The fence fails if a restart or a failover sets the counter back.".to_owned());
+        }
         let expires = |remedy: &Remedy| {
             matches!(
                 remedy.kind,
@@ -349,9 +351,8 @@ impl Fixes {
         if fix.after.assessment.is_unsafe || !self.is_over {
             return "Other faults were not tried.".to_owned();
         }
-        let of_all_faults = fix.claims.iter().find(|claim| matches!(claim.scope.varied, Varied::Added(_)));
         let (noun, runs) = (self.noun(Failure::Damage), fix.other_faults);
-        let tried = match of_all_faults.and_then(Claim::witness_size) {
+        let tried = match fix.survives_up_to() {
             Some(longest) => {
                 format!("No {noun} with other faults ({runs} runs, up to {}).", rounded_length(longest))
             }

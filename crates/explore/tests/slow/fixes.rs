@@ -80,7 +80,10 @@ fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let mut in_order = search.clone();
     assert!(in_order.advance(u64::MAX));
     let all = in_order.result();
-    assert_eq!(names(&all)[..2], ["A lease of 20 s", "A fence at storage"]);
+    assert_eq!(
+        names(&all)[..2],
+        ["A lease of 20 s", "A fence at storage, and workers that claim the store before they work"]
+    );
 
     while let Some(last) = search.parts().pop() {
         last.advance(1);

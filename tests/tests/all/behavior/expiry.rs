@@ -96,6 +96,6 @@ fn a_preset_brings_the_lease_of_its_product_unless_the_document_has_one() {
 fn the_remedy_of_a_forced_unlock_is_not_tried_on_a_living_holder() {
     let only_crash = r#"[{ id = "killed", kind = "crash", on = "A", at = "30s" }]"#;
     let fix =
-        fencepost_tests::remedies::listed(&document(MIGRATION, &[("fault", only_crash)])).fixes.remove(1);
+        fencepost_tests::remedies::listed(&document(MIGRATION, &[("fault", only_crash)])).fixes.remove(0);
     assert_eq!((fix.remedies[0].setting, fix.harm), (Some("liquibase release-locks"), 0.0));
 }

@@ -195,7 +195,7 @@ fn renewals_can_end_at_the_signal_while_the_work_goes_on() {
     };
     assert_eq!(
         remedies(&document(SHUTDOWN, &[])),
-        [RenewInShutdown, Versions, StopOnLoss, UniqueKey, LongerLease, Fence, SkipShutdownWrites]
+        [RenewInShutdown, Versions, StopOnLoss, UniqueKey, SkipShutdownWrites, Fence, LongerLease, Fence]
     );
 }
 

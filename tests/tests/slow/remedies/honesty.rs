@@ -169,8 +169,10 @@ fn a_remedy_with_wait_outlasts_the_lag_and_the_request_outlasts_the_wait() {
 #[test]
 fn no_lease_is_offered_against_a_partition_without_an_end() {
     assert_eq!(kinds_for(Prevent, &listed(&ledger(&[("fault", CUT)]))), []);
-    let kinds = first_kinds(&listed(&ledger(&[("fault", CUT), ("worker.A.renew.give_up", "never")])));
-    assert_eq!(kinds[..4], [Kind::StopOnLoss, Kind::Versions, Kind::UniqueKey, Kind::Fence]);
+    let fixes = listed(&ledger(&[("fault", CUT), ("worker.A.renew.give_up", "never")]));
+    assert_eq!(kinds_for(Protect, &fixes)[..3], [Kind::Versions, Kind::UniqueKey, Kind::Fence]);
+    let kinds = kinds_for(Prevent, &fixes);
+    assert_eq!(kinds[..2], [Kind::StopOnLoss, Kind::CheckBeforeWrite]);
     assert!(!kinds.contains(&Kind::LongerLease), "{kinds:?}");
 }
 
@@ -208,7 +210,7 @@ fn a_setting_that_causes_the_failure_is_changed() {
         place(&shutdown, Kind::SkipShutdownWrites),
         place(&fence, Kind::KeepFence),
     ];
-    assert_eq!(places, [Some(1), Some(0), Some(1)]);
+    assert_eq!(places, [Some(1), Some(0), Some(0)]);
 }
 
 #[test]
@@ -278,7 +280,7 @@ fn no_lease_is_offered_to_a_holder_that_has_stopped_renewing() {
         ("fault", r#"[{ id = "f", kind = "partition", from = "A", to = "lock", at = "10s", for = "25s" }]"#),
     ]));
     let kinds = |fix: &Fix| fix.remedies.iter().map(|remedy| remedy.kind).collect::<Vec<_>>();
-    assert_eq!(kinds(&fixes.fixes[1]), [Kind::Fence, Kind::ReadProgress, Kind::ClaimFirst]);
+    assert_eq!(kinds(&fixes.fixes[1]), [Kind::Fence, Kind::ClaimAtStart]);
     assert_eq!(kinds(&fixes.fixes[0]), [Kind::StopOnLoss, Kind::ReadProgress]);
     assert!(fixes.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::LongerLease)));
 }

@@ -263,13 +263,12 @@ fn every_answer_names_a_lifetime_that_no_fault_outlasts() {
 }
 
 #[test]
-fn a_harmless_run_gets_protection_before_any_check_of_the_lease() {
+fn a_harmless_run_gets_protections_that_are_no_check_of_the_lease() {
     let found = fixes(&System::new(Workload::Job).document().unwrap());
     let checks_at_store = |fix: &Fix| fix.changes.iter().any(|change| change.path.starts_with("store."));
     let checks_lease =
         |fix: &Fix| fix.remedies.iter().any(|remedy| remedy.kind == RemedyKind::CheckBeforeWrite);
-    let before_any_check = found.fixes.iter().take_while(|fix| !checks_lease(fix));
-    let count_before = before_any_check.filter(|fix| checks_at_store(fix)).count();
-    let count = found.fixes.iter().filter(|fix| checks_at_store(fix)).count();
-    assert_eq!([count_before, count], [3, 3], "{}", found.summary());
+    let protections: Vec<_> =
+        found.recommended(Purpose::Protect).map(|fix| (checks_at_store(fix), checks_lease(fix))).collect();
+    assert_eq!(protections, [(true, false); 3], "{}", found.summary());
 }

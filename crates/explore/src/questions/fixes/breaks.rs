@@ -1,18 +1,18 @@
 //! Looks for the limits of a fix: a longer fault, and other faults.
 
-use document::Document;
 use document::model::{At, Fault, Scenario};
 use document::remedies::Role;
+use document::{Document, FaultKey, Path, SignedDur, ValueChange};
 use kernel::Span;
 use scenario::Judged;
 
 use super::goal::{Goal, Subject};
-use super::labels::condition;
+use super::labels::{condition, is_larger};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin, Purpose};
 use crate::kit::added_fault::HarmfulFault;
 use crate::kit::catalogue;
-use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied, Witness};
+use crate::kit::claim::{AddedFault, Basis, Claim, Extent, Scope, Statement, Varied, Witness};
 use crate::kit::least_length::{LengthSearch, Lengths};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
@@ -43,7 +43,7 @@ impl Fixed {
         Some(Self { fix: fix.clone(), written, repaired, scenario, timed })
     }
 
-    /// Returns the fix with its limits; `None` for a protection that a pause of a worker defeats.
+    /// Returns the fix with its limits; `None` for a new check that a pause of a worker defeats.
     pub(super) fn examine(&self, runner: &mut Runner, subject: &Subject, goal: &Goal) -> Step<Option<Fix>> {
         let mut fix = self.fix.clone();
         let protects = fix.purpose_in(&goal.run) == Purpose::Protect;
@@ -55,25 +55,60 @@ impl Fixed {
             let most = runner.share(if protects { 8 } else { 2 });
             runner.within(most, |runner| self.try_longer_fault(runner, goal, fault, &mut fix))?;
         }
+        if fix.removes && !fix.is_defeated() {
+            fix.still_breaks.extend(self.larger_jump(runner, goal)?);
+        }
         if !fix.after.assessment.is_unsafe && !fix.needs_operator() {
             self.try_other_faults(runner, subject, goal, &mut fix)?;
         }
-        if protects && self.is_defeated_by_pause(runner, &fix)? {
-            return Ok(None);
+        if protects && let Some(pause) = self.defeating_pause(runner, &mut fix.still_breaks)? {
+            let scope = Scope::of(Varied::Added(AddedFault::Pause));
+            pause.claim =
+                Claim::of_size(scope, Failure::Damage, pause.size()).shown_by(pause.changes.clone());
+            return Ok(fix.only_corrects_check().then_some(fix));
         }
         Ok(Some(fix))
     }
 
-    /// Returns true if one of the limits is a single pause of a worker that does other damage than a repeated write.
-    fn is_defeated_by_pause(&self, runner: &mut Runner, fix: &Fix) -> Step<bool> {
+    /// Returns the run with a single pause of a worker that does other damage than a repeated write.
+    fn defeating_pause<'a>(
+        &self,
+        runner: &mut Runner,
+        runs: &'a mut [FailedRun],
+    ) -> Step<Option<&'a mut FailedRun>> {
         runner.lift_limit();
-        for run in &fix.still_breaks {
+        for run in runs {
             let paused = || scenario_with(&self.written, &run.changes).filter(only_pauses_worker);
             if Sought::Damage.ask(runner, &paused)? == Some(Violation::Unsafe) {
-                return Ok(true);
+                return Ok(Some(run));
             }
         }
-        Ok(false)
+        Ok(None)
+    }
+
+    /// Returns the repaired run with a larger jump of its clock, if the failure is then back.
+    fn larger_jump(&self, runner: &mut Runner, goal: &Goal) -> Step<Option<FailedRun>> {
+        let failure = goal.run.failure;
+        for fault in self.scenario.fault.iter().filter(|fault| fault.enabled()) {
+            let Fault::ClockJump(jump) = fault else { continue };
+            let size =
+                Span::from_micros(jump.by.0.unsigned_abs()) + catalogue::Lengths::of(&self.scenario).long;
+            let by = SignedDur(size.display_micros() * jump.by.0.signum());
+            let mut changes = goal.run.changes.clone();
+            changes.push(ValueChange::new(Path::fault(fault.id(), FaultKey::BY), &by.to_string()));
+            if let Some(judged) = runner.settled(&|| scenario_with(&self.written, &changes))?
+                && failure.is_in(judged.assessment)
+            {
+                return Ok(Some(FailedRun::example(
+                    failure,
+                    is_larger(fault, size),
+                    changes,
+                    judged,
+                    Origin::Remains,
+                )));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the run that a claim shows: the limit of what it excludes, or its example.

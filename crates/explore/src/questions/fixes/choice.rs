@@ -1,5 +1,6 @@
 //! Chooses the remedies to try.
 
+use document::model::Lock;
 use document::remedies::{Aim, RemedyKind as Kind, Role, Sort};
 
 use super::Failure;
@@ -63,6 +64,12 @@ pub(super) fn singles(index: usize, goal: &Goal, protections: &[Vec<Kind>]) -> V
     if goal.run.failure == Failure::Damage {
         sets.retain(|kinds| !protections.contains(kinds));
         sets.extend_from_slice(protections);
+    }
+    // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
+    if goal.run.failure == Failure::Damage && matches!(scenario.lock, Lock::MessageQueue(_)) {
+        let time = [Kind::Renew, Kind::RenewLonger, Kind::LongerLease].into_iter().find(applies);
+        let keys = [Kind::IdempotencyKeys, Kind::UniqueKey].into_iter().find(applies);
+        sets.extend(time.zip(keys).map(|(time, keys)| vec![time, keys]));
     }
     // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
     if goal.run.failure == Failure::Stuck && applies(&Kind::Renew) {

@@ -22,6 +22,10 @@ pub(crate) fn stays_down(server: &str) -> String {
     format!("{server} is down")
 }
 
+pub(super) fn is_larger(fault: &Fault, size: Span) -> String {
+    format!("{} is larger, for example {}", noun(fault), rounded_length(size))
+}
+
 /// Joins one text of each remedy: "a fence, and a counter".
 pub(crate) fn joined(remedies: &[Remedy], text: fn(&Remedy) -> &str) -> String {
     match remedies.iter().map(text).collect::<Vec<_>>().as_slice() {

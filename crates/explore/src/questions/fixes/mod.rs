@@ -15,7 +15,7 @@
 //! while !search.advance(100) {}
 //! let fixes = search.result();
 //! let fix = fixes.with_purpose(Purpose::Protect).next().ok_or("no protection")?;
-//! assert_eq!(fix.name, "A fence at storage");
+//! assert_eq!(fix.remedies[0].phrase, "a fence at storage");
 //! fix.apply(&mut document)?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
@@ -38,7 +38,7 @@ mod variations;
 
 use document::lint::Rule;
 use document::product::{Evidence, Snippet};
-use document::remedies::{Remedy, Sort};
+use document::remedies::{Remedy, RemedyKind, Sort};
 use document::{Document, Problem, ValueChange};
 use kernel::Span;
 use scenario::Judged;
@@ -234,6 +234,17 @@ impl Fix {
     /// Returns true if a fault defeats the fix other than by a holder's repeated write.
     pub(crate) fn is_defeated(&self) -> bool {
         self.still_breaks.iter().any(|run| run.origin != Origin::RepeatedWrite)
+    }
+
+    /// Returns the length up to which all other faults were tried without damage.
+    pub(crate) fn survives_up_to(&self) -> Option<Span> {
+        self.claims.iter().find(|claim| matches!(claim.scope.varied, Varied::Added(_)))?.witness_size()
+    }
+
+    /// Returns true if the tokens come from a counter, and the runs were too few to show whether it can go back.
+    pub(crate) fn has_untried_counter(&self) -> bool {
+        let has_counter = self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::Counter);
+        has_counter && !self.is_defeated() && self.survives_up_to().is_none()
     }
 
     /// Returns the worst failure that the fix adds to the run `before` it, or makes clearly more frequent in the varied

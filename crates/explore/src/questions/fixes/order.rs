@@ -8,6 +8,7 @@ use document::remedies::{RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::{Goal, Subject};
+use super::purpose::removes_cause;
 use super::{Fix, Origin, Purpose, Shares};
 use crate::kit::trial::remedied;
 
@@ -30,6 +31,8 @@ struct Rank {
     is_of_lint: bool,
     /// The place of a protection among the checks. Preventions have the corrections first.
     group: usize,
+    /// A second worker still gets the lock from a holder.
+    leaves_cause: bool,
     /// Some failure remains at other starts or without a fault, or is new.
     has_drawback: bool,
     sort: Sort,
@@ -98,12 +101,13 @@ impl Order<'_> {
             || fix.lint_error.is_some();
         Some(Rank {
             is_luck: fix.is_luck,
-            is_unsound: protects && fix.is_defeated(),
+            is_unsound: protects && (fix.is_defeated() || fix.has_untried_counter()),
             changes_service: fix.remedies.iter().any(|remedy| remedy.sort == Sort::OtherLock),
             run: fix.repairs,
             is_partial: !fix.removes,
             is_of_lint: one.candidate.of_lint.is_some(),
             group,
+            leaves_cause: !protects && removes_cause(run, &fix.after) == Some(false),
             // An operator has to act after each fault, and can take a slow holder for a dead one.
             has_drawback: remains || adds_risk || fix.needs_operator(),
             sort: fix.sort(),
@@ -115,8 +119,10 @@ impl Order<'_> {
 
     /// Returns true if a remedy corrects a mistake. Any remedy does if the failure needs no fault, or if the job outlasts its lease.
     fn is_correction(&self, kind: RemedyKind, goal: &Goal) -> bool {
-        let needs_no_fault =
-            self.subject.without_faults.is_some_and(|calm| goal.run.failure.occurs_in(&calm));
+        let has_wrong_clock =
+            self.subject.scenario.host.iter().any(|host| host.wall_offset.0 != 0 || host.drift_ppm != 0);
+        let needs_no_fault = !has_wrong_clock
+            && self.subject.without_faults.is_some_and(|calm| goal.run.failure.occurs_in(&calm));
         kind.role() == Role::Correction
             || needs_no_fault
             || (kind == RemedyKind::LongerLease && goal.outlasts_lease)

@@ -1,10 +1,12 @@
 //! The two purposes of a fix. A longer lease makes an incident rarer and a fence makes it harmless, so neither is the better one.
 
+use document::remedies::Role;
 use kernel::Span;
 use scenario::{Data, Judged};
 
 use super::order::FIRST;
 use super::{FailedRun, Fix, Fixes};
+use crate::kit::claim::{AddedFault, Varied};
 use crate::kit::outcome::Failure;
 
 /// The question that a fix answers.
@@ -30,7 +32,18 @@ impl Fix {
 
     pub(super) fn purpose_in(&self, run: &FailedRun) -> Purpose {
         let has_check = self.remedies.iter().any(|remedy| remedy.kind.is_store_check());
-        if has_check && damages_data(run) { Purpose::Protect } else { Purpose::Prevent }
+        if has_check && damages_data(run) && !self.only_corrects_check() {
+            Purpose::Protect
+        } else {
+            Purpose::Prevent
+        }
+    }
+
+    /// Returns true if the fix corrects a check that a paused worker can pass all the same, such as a reservation.
+    pub(super) fn only_corrects_check(&self) -> bool {
+        let is_pause = |run: &FailedRun| run.claim.scope.varied == Varied::Added(AddedFault::Pause);
+        self.remedies.iter().all(|remedy| remedy.kind.role() == Role::Correction)
+            && self.still_breaks.iter().any(is_pause)
     }
 }
 

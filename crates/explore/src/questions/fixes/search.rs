@@ -13,7 +13,7 @@ use super::cost::cost;
 use super::exposure::{self, Exposure};
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
 use super::labels::left_out;
-use super::order::Order;
+use super::order::{FIRST, Order};
 use super::outage::blocked_run;
 use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, varied};
@@ -321,7 +321,11 @@ impl FixSearch {
                     (self.tried[index].fix, self.tried[index].is_varied) =
                         ((!is_worse).then_some(*fix), true);
                 }
-                Some(Output::Examined(index, fix)) => self.tried[index].fix = fix.map(|fix| *fix),
+                Some(Output::Examined(index, Some(fix))) => self.tried[index].fix = Some(*fix),
+                // It has helped in its run, so it is not among those that were tried without success.
+                Some(Output::Examined(index, None)) => {
+                    (self.tried[index].fix, self.tried[index].phrase) = (None, None)
+                }
                 None => {}
             }
         }
@@ -516,7 +520,8 @@ impl FixSearch {
     fn try_remedies(&mut self, size: usize) -> Round {
         let left = self.left(if size == 1 { 85 } else { 60 });
         if left == 0 {
-            self.untried.clear();
+            // A known mistake gets its one run in any case.
+            self.untried.retain(|candidate| candidate.of_lint.is_some());
             self.found.is_cut_short = true;
         }
         // A fix of lint runs alone. It can get a scenario to work at all, whose runs are then too long for a small share.
@@ -532,7 +537,7 @@ impl FixSearch {
                 Ok(Output::Tried(Box::new(attempt.run(runner, &durations)?)))
             };
             // One candidate must leave something for those that wait.
-            self.add(left.div_ceil(count + u64::from(!self.untried.is_empty())), Arc::new(task));
+            self.add(left.div_ceil(count + u64::from(!self.untried.is_empty())).max(1), Arc::new(task));
         }
         Round::Remedies(size)
     }
@@ -544,7 +549,9 @@ impl FixSearch {
 
     /// Returns the steps for the limits of one of the listed fixes.
     fn budget_of_limits(&self) -> u64 {
-        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 6)
+        // Most fixes leave a part of their share, so those that no short answer shows do not reduce it.
+        let shown = self.listed.len().clamp(1, Purpose::ALL.len() * FIRST);
+        (self.left(100) / shown as u64).min(self.budget / 5)
     }
 
     /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.

@@ -187,7 +187,7 @@ impl<'a> Assessor<'a> {
         let (hold, None) = (losses.next()?, losses.next()) else { return None };
         let (belief, stop) = (hold.belief, hold.until?);
         let own = self.activity.facts.lease_of(belief)?;
-        let next = self.activity.facts.leases.iter().find(|next| next.follows(own))?;
+        let next = self.activity.facts.leases[belief.lease? + 1..].iter().find(|next| next.follows(own))?;
         let has_given_up = matches!(hold.lost, Some((_, LostBy::Holder(_))));
         let is_in_time = next.worker != belief.worker && stop <= next.granted;
         let is_harmless = self.verdict.concurrent_work == Span::ZERO && self.stale_writes().next().is_none();
