@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use document::Document;
-use document::remedies::{RemedyKind, Role, Sort};
+use document::remedies::{Remedy, RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::{Goal, Subject};
@@ -91,7 +91,7 @@ impl Order<'_> {
         let group = if protects {
             self.subject.protections.iter().take_while(|check| *check != kinds).count()
         } else {
-            usize::from(!self.is_correction(kinds[0], goal))
+            usize::from(!self.is_correction(&fix.remedies[0], goal))
         };
         let remains = one.fails.at_other_starts > 0
             || one.fails.without_faults
@@ -117,15 +117,16 @@ impl Order<'_> {
         })
     }
 
-    /// Returns true if a remedy corrects a mistake. Any remedy does if the failure needs no fault, or if the job outlasts its lease.
-    fn is_correction(&self, kind: RemedyKind, goal: &Goal) -> bool {
-        let has_wrong_clock =
-            self.subject.scenario.host.iter().any(|host| host.wall_offset.0 != 0 || host.drift_ppm != 0);
-        let needs_no_fault = !has_wrong_clock
-            && self.subject.without_faults.is_some_and(|calm| goal.run.failure.occurs_in(&calm));
-        kind.role() == Role::Correction
-            || needs_no_fault
-            || (kind == RemedyKind::LongerLease && goal.outlasts_lease)
+    /// Returns true if a remedy corrects a mistake. A duration can be the mistake if the failure needs no fault, or if the job
+    /// outlasts its lease.
+    fn is_correction(&self, remedy: &Remedy, goal: &Goal) -> bool {
+        let Subject { scenario, without_faults, .. } = self.subject;
+        let needs_no_fault = without_faults.is_some_and(|calm| goal.run.failure.occurs_in(&calm));
+        let has_wrong_clock = scenario.host.iter().any(|host| host.wall_offset.0 != 0 || host.drift_ppm != 0);
+        let only_tolerates_clock = has_wrong_clock && !remedy.is_toward_default;
+        remedy.kind.role() == Role::Correction
+            || (needs_no_fault && !only_tolerates_clock)
+            || (remedy.kind == RemedyKind::LongerLease && goal.outlasts_lease)
     }
 
     /// Returns true if a candidate is worth listing after better ones.
