@@ -93,6 +93,11 @@ impl<'a> Client<'a> {
         })
     }
 
+    /// Returns the longest time until a holder notices that its time is over.
+    pub(crate) fn check_delay(&self) -> Span {
+        self.renew.check_every.unwrap_or_default().0
+    }
+
     /// Returns the longest time for which a holder that has given up waits for its release, and works meanwhile.
     pub fn release_wait(&self) -> Span {
         if self.renew.release_on_give_up == Some(true) { self.timeout } else { Span::ZERO }
@@ -107,7 +112,7 @@ impl<'a> Client<'a> {
     /// Returns the longest time after its last renewal at which a holder that cannot renew stops working; `None` if
     /// it never does.
     pub fn stops_after(&self) -> Option<Span> {
-        Some(self.gives_up_after()? + self.release_wait() + self.shutdown_after_loss())
+        Some(self.gives_up_after()? + self.check_delay() + self.release_wait() + self.shutdown_after_loss())
     }
 
     /// Returns the shortest lease that the library accepts with its other settings (`patroni/config.py`).

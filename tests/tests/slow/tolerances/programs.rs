@@ -165,3 +165,44 @@ fn a_stop_can_come_during_the_first_attempt_of_the_candidate() {
         }
     }
 }
+
+/// A holder that checks its stop time at this interval, and a partition from the lock service with these keys.
+fn with_rare_checks(kind: &str, check_every: &str, partition: &str) -> Document {
+    let text = format!(
+        r#"version = 1
+        duration = "90s"
+        lock = {{ kind = "{kind}", ttl = "3s" }}
+        fault = [{{ id = "cut", kind = "partition", from = "A", to = "lock", {partition} }}]
+        [[worker]]
+        name = "A"
+        margin = "800ms"
+        renew = {{ every = "750ms", check_every = "{check_every}" }}
+        program = [{{ acquire = "m" }}, {{ work = "200s" }}]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s""#
+    );
+    Document::parse(&text).unwrap()
+}
+
+#[test]
+fn rare_checks_of_the_stop_time_are_met_at_their_worst_renewal() {
+    for (kind, every) in [("dynamodb-lock-client", "5s"), ("redis", "7s"), ("etcd", "4s"), ("redis", "30s")] {
+        let figures = [Figure::Overlap, Figure::OutageSilent];
+        let sheet = sheet(&with_rare_checks(kind, every, r#"at = "1s""#), &figures);
+        let [overlap, outage] = figures.map(|figure| sheet.time(figure).unwrap());
+        for at in (1_000..35_000).step_by(370) {
+            let run = |keys: &str| {
+                let document = with_rare_checks(kind, every, &format!(r#"at = "{at}ms"{keys}"#));
+                scenario::simulate(&document.scenario().unwrap())
+            };
+            let seen = run("").verdict.concurrent_work;
+            assert!(seen <= overlap.scaled(11, 10), "{kind}, {every}, {at} ms: {seen:?} > {overlap:?}");
+            if outage > Span::ZERO {
+                let survived = run(&format!(r#", for = "{}""#, document::Dur(outage.scaled(9, 10))));
+                assert_eq!(survived.facts.beliefs[0].ended, None, "{kind}, {every}, {at} ms, {outage:?}");
+            }
+        }
+    }
+}

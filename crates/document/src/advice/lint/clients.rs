@@ -63,11 +63,15 @@ impl Linter<'_> {
     fn late_stop(&mut self, client: &Client<'_>) {
         let &Client { worker, free_after, .. } = client;
         let (Some(gives_up), Some(stops)) = (client.gives_up_after(), client.stops_after()) else { return };
-        if stops <= free_after {
+        let only_checks_late = stops <= free_after + client.check_delay();
+        // No library has a setting for the interval of its checks.
+        if stops <= free_after || (only_checks_late && worker.client.is_some()) {
             return;
         }
         let shutdown = client.shutdown_after_loss();
-        let (key, remedy) = if gives_up + client.release_wait() <= free_after {
+        let (key, remedy) = if only_checks_late {
+            (WorkerKey::RENEW_CHECK_EVERY, RemedyKind::CheckSooner)
+        } else if gives_up + client.release_wait() <= free_after {
             (WorkerKey::ON_LOCK_LOSS, RemedyKind::StopAtOnce)
         } else if gives_up <= free_after {
             (WorkerKey::RENEW_RELEASE_ON_GIVE_UP, RemedyKind::StopAtOnce)
@@ -89,7 +93,8 @@ impl Linter<'_> {
             length(free_after),
             length(stops.saturating_sub(free_after)),
         );
-        self.find(Rule::LateStop, &Path::worker(&worker.name, key), text, &[remedy]);
+        let interval = only_checks_late.then(|| (free_after + client.check_delay()).saturating_sub(stops));
+        self.find_with(Rule::LateStop, &Path::worker(&worker.name, key), text, &[remedy], interval);
     }
 
     /// Returns the remedy for work that outlasts its lease: renewals, if the product can make them.

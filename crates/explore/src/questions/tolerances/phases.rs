@@ -1,5 +1,6 @@
 //! Chooses the phases and the seed of each run of an experiment.
 
+use document::limits::HORIZON_MAX;
 use kernel::{Rng, Span, Stream};
 
 use super::experiment::{CLOCK_TARGETS, Experiment, Probe};
@@ -110,6 +111,36 @@ pub(super) fn during_attempt(
     // The millisecond lets the request arrive before a release that takes as long.
     let lead = millis(trip.times(step)) / STARTS_PER_TRIP + 1;
     Some(Probe { candidate: probe.at.saturating_sub(lead).max(steady.first_start), ..probe })
+}
+
+/// Number of later renewals that a fault hits.
+const LATER_RENEWALS: u64 = 16;
+
+/// Returns a run in which the fault hits a later renewal; `None` after the last one.
+///
+/// If a holder checks its stop time only now and then, each renewal leaves it another time until the next check. Each is tried
+/// with the `worst` run, and with a candidate that has just seen that renewal.
+pub(super) fn at_later_renewal(
+    experiment: &Experiment,
+    nth: u64,
+    size: u64,
+    worst: Option<Probe>,
+) -> Option<Probe> {
+    let Experiment { steady, configuration, .. } = experiment;
+    let check_every = millis(configuration.client().renew.check_every?.0);
+    let (later, (first, last)) = (nth / 2 + 1, starts(steady));
+    let delay = later * check_every.div_ceil(LATER_RENEWALS).next_multiple_of(steady.period);
+    if later > LATER_RENEWALS || delay == 0 || last + delay > millis(HORIZON_MAX) / 2 {
+        return None;
+    }
+    let answered = first + millis(configuration.round_trip());
+    let probe = match worst {
+        Some(worst) if nth.is_multiple_of(2) && worst.own.is_none() && worst.at >= first => worst,
+        _ => Probe { candidate: answered.min(last - 1), at: last - 1, ..Probe::FIRST },
+    };
+    let at = first + (probe.at - first) % steady.period + delay;
+    let candidate = (probe.candidate + at).saturating_sub(probe.at).max(steady.first_start);
+    Some(Probe { candidate, at, size, ..probe })
 }
 
 /// Returns the first and the last start of a fault: all of one period.

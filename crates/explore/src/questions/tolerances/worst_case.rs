@@ -3,7 +3,7 @@
 //! The first rounds put the fault and the candidate's start next to a renewal, where the worst runs of most
 //! locks are. For an outage or a pause, the regions of `kernel::observe` then cover every start of the fault.
 //! Unless that proves the figure, further rounds try new seeds, random phases and neighbors of the worst run. The last
-//! rounds run the user's scenario and, for a short takeover, put the fault into the candidate's first attempt.
+//! rounds run the user's scenario, and put the fault into the candidate's first attempt or next to later renewals.
 
 use document::limits::HORIZON_MAX;
 use kernel::{Span, observe};
@@ -127,8 +127,11 @@ impl WorstCase {
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
                 None if self.experiment.figure == Figure::RiskClockJump => self.probe_jump(),
-                None if self.experiment.figure.group() == FigureGroup::Takeover => self.probe_attempt(),
-                None => self.probe_pause(),
+                None => match self.experiment.figure.group() {
+                    FigureGroup::Survival | FigureGroup::Overlap => self.probe_later_renewal(),
+                    FigureGroup::Takeover => self.probe_attempt(),
+                    FigureGroup::Risk => self.probe_pause(),
+                },
             },
             _ => self.sample(),
         };
@@ -188,6 +191,15 @@ impl WorstCase {
         let nth = self.round.saturating_sub(self.experiment.own_rounds());
         let Some((worst, (longest, _))) = self.worst.zip(self.times) else { return Ok(Stage::Done) };
         match phases::during_attempt(&self.experiment, nth, worst, longest.time) {
+            Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
+            None => Ok(Stage::Done),
+        }
+    }
+
+    /// Tries the next fault at a later renewal, after the last of the own rounds. Returns the next stage.
+    fn probe_later_renewal(&mut self) -> Result<Stage, Stage> {
+        let nth = self.round.saturating_sub(self.experiment.own_rounds());
+        match phases::at_later_renewal(&self.experiment, nth, self.examined_size(), self.worst) {
             Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
             None => Ok(Stage::Done),
         }
