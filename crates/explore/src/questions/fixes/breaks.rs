@@ -78,12 +78,16 @@ impl Fixed {
     ) -> Step<Option<&'a mut FailedRun>> {
         runner.lift_limit();
         for run in runs {
-            let paused = || scenario_with(&self.written, &run.changes).filter(only_pauses_worker);
-            if Sought::Damage.ask(runner, &paused)? == Some(Violation::Unsafe) {
+            if Sought::Damage.ask(runner, &|| self.with_only_pause(run))? == Some(Violation::Unsafe) {
                 return Ok(Some(run));
             }
         }
         Ok(None)
+    }
+
+    /// Returns the scenario of a run if its only fault is a pause of a worker.
+    pub(super) fn with_only_pause(&self, run: &FailedRun) -> Option<Scenario> {
+        scenario_with(&self.written, &run.changes).filter(only_pauses_worker)
     }
 
     /// Returns the repaired run with a larger jump of its clock, if the failure is then back.

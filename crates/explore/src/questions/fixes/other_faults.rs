@@ -28,6 +28,9 @@ const STARTS: u64 = 4;
 /// Time after the start of the document's first fault at which a restart joins it.
 const JOINS: Span = Span::from_millis(500);
 const PAUSES: &[HolderFault] = &[HolderFault::Pause, HolderFault::PauseBeforeSend];
+/// Kinds of the scenario's own fault that get a sample. For pauses and partitions, a search finds the shortest one.
+const SAMPLED_KINDS: [FaultKind; 5] =
+    [FaultKind::ClockJump, FaultKind::ClockDrift, FaultKind::Crash, FaultKind::Failover, FaultKind::Delay];
 
 /// Returns true for the single faults that `search` tries by default.
 fn is_usual(entry: &Entry) -> bool {
@@ -67,67 +70,38 @@ impl Fixed {
         let begun = runner.spent.runs;
         let Some(survey) = Survey::ask(runner, &self.written)? else { return Ok(()) };
         let own_kind = own_kind(&self.scenario, goal);
-        // Pauses and partitions have their own searches below, which find the shortest one.
-        if let Some(
-            kind @ (FaultKind::ClockJump
-            | FaultKind::ClockDrift
-            | FaultKind::Crash
-            | FaultKind::Failover
-            | FaultKind::Delay),
-        ) = own_kind
-            && !fix.is_defeated()
-        {
-            let is_of_kind = |entry: &Entry| entry.fault.form.kind() == kind;
-            let run = runner.within(runner.share(3), |runner| {
-                self.first_flaw(runner, subject, &survey, &is_of_kind, STARTS)
-            })?;
+        let first_flaw = |runner: &mut Runner, is_chosen: &dyn Fn(&Entry) -> bool, starts: u64| {
+            self.first_flaw(runner, subject, &survey, is_chosen, starts)
+        };
+        if own_kind.is_some_and(|kind| SAMPLED_KINDS.contains(&kind)) && !fix.is_defeated() {
+            let is_of_kind = |entry: &Entry| Some(entry.fault.form.kind()) == own_kind;
+            let run = runner.within(runner.share(3), |runner| first_flaw(runner, &is_of_kind, STARTS))?;
             fix.still_breaks.extend(run);
         }
         let has_own_limit = fix.is_defeated();
         // Long runs leave budget for little else, so each usual fault gets one run before any gets more.
         let is_basic = |entry: &Entry| is_basic(entry, &self.scenario);
-        let basic =
-            if has_own_limit { None } else { self.first_flaw(runner, subject, &survey, &is_basic, 1)? };
+        let basic = if has_own_limit { None } else { first_flaw(runner, &is_basic, 1)? };
         let has_tried_basics = !runner.is_spent();
         let repeat = survey.repeated_write(runner)?;
-        let mut of_holder = [(FaultKind::Pause, PAUSES), (FaultKind::Partition, &[HolderFault::Partition])];
-        if own_kind == Some(FaultKind::Partition) {
-            of_holder.reverse();
-        }
-        for (kind, faults) in of_holder {
-            let Some(run) = self.shortest(runner, subject, &survey, faults)? else { continue };
-            let is_like_own = own_kind == Some(kind) && has_own_limit;
-            match fix.still_breaks.first_mut().filter(|own| is_like_own && own.failure == Failure::Damage) {
-                // A fault like the run's own one is news only if it is clearly shorter.
-                Some(own) if run.size() >= own.size().map(|size| size.scaled(9, 10)) => {}
-                Some(own) if own.claim.basis == Basis::Example => *own = run,
-                _ => fix.still_breaks.push(run),
-            }
+        self.add_faults_of_holder(runner, subject, &survey, own_kind, fix)?;
+        // A pause decides the purpose, so it stays even if the search for the shortest one has run out of budget.
+        let is_pause = |run: &FailedRun| self.with_only_pause(run).is_some();
+        if basic.as_ref().is_some_and(is_pause) && !fix.still_breaks.iter().any(is_pause) {
+            fix.still_breaks.extend(basic.clone());
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            let mut run = self.first_flaw(runner, subject, &survey, &is_restart, STARTS)?;
-            if run.is_none() {
-                run = self.with_restart(runner, subject, &survey)?;
-            }
-            let is_news =
-                |run: &FailedRun| fix.still_breaks.iter().all(|known| known.condition != run.condition);
-            let run = run.filter(is_news);
-            fix.still_breaks.extend(run);
+            self.add_restart(runner, subject, &survey, fix)?;
         }
-        if fix.still_breaks.len() < BREAKS_MAX && !(own_kind == Some(FaultKind::ClockJump) && has_own_limit) {
-            fix.still_breaks.extend(self.first_flaw(
-                runner,
-                subject,
-                &survey,
-                &is_jump_of_servers,
-                STARTS,
-            )?);
+        let has_jump = own_kind == Some(FaultKind::ClockJump) && has_own_limit;
+        if fix.still_breaks.len() < BREAKS_MAX && !has_jump {
+            fix.still_breaks.extend(first_flaw(runner, &is_jump_of_servers, STARTS)?);
         }
         if !fix.is_defeated() {
             fix.still_breaks.extend(basic);
         }
         if !fix.is_defeated() {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual, STARTS)?);
+            fix.still_breaks.extend(first_flaw(runner, &is_usual, STARTS)?);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
             fix.still_breaks.extend(repeat.map(|hit| self.run_of(&hit, Origin::RepeatedWrite)));
@@ -139,6 +113,51 @@ impl Fixed {
         if !fix.is_defeated() && !runner.is_cut_short {
             fix.claims.push(safe_up_to(HolderFault::Pause, survey.lengths.longest));
         }
+        Ok(())
+    }
+
+    /// Adds the shortest pause and the shortest partition that do damage, the scenario's own kind first.
+    fn add_faults_of_holder(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        survey: &Survey,
+        own_kind: Option<FaultKind>,
+        fix: &mut Fix,
+    ) -> Step<()> {
+        let has_own_limit = fix.is_defeated();
+        let mut of_holder = [(FaultKind::Pause, PAUSES), (FaultKind::Partition, &[HolderFault::Partition])];
+        if own_kind == Some(FaultKind::Partition) {
+            of_holder.reverse();
+        }
+        for (kind, faults) in of_holder {
+            let Some(run) = self.shortest(runner, subject, survey, faults)? else { continue };
+            let is_like_own = own_kind == Some(kind) && has_own_limit;
+            match fix.still_breaks.first_mut().filter(|own| is_like_own && own.failure == Failure::Damage) {
+                // A fault like the run's own one is news only if it is clearly shorter.
+                Some(own) if run.size() >= own.size().map(|size| size.scaled(9, 10)) => {}
+                Some(own) if own.claim.basis == Basis::Example => *own = run,
+                _ => fix.still_breaks.push(run),
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a restart of the lock service that does damage, alone or with the scenario's own faults.
+    fn add_restart(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        survey: &Survey,
+        fix: &mut Fix,
+    ) -> Step<()> {
+        let mut run = self.first_flaw(runner, subject, survey, &is_restart, STARTS)?;
+        if run.is_none() {
+            run = self.with_restart(runner, subject, survey)?;
+        }
+        let is_news = |run: &FailedRun| fix.still_breaks.iter().all(|known| known.condition != run.condition);
+        let run = run.filter(is_news);
+        fix.still_breaks.extend(run);
         Ok(())
     }
 

@@ -173,6 +173,7 @@ impl FixSearch {
 
     /// Limits the simulation steps of all runs together. Runs that have begun, and those for the cost of a
     /// fix that was found, still finish. With a small budget, a takeover has fewer samples than that of the data sheet.
+    /// So that no fix is left without its limits, the search for them can take up to a fifth of the budget for each fix.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
         Self { budget, is_budget_strict: true, ..self }
