@@ -127,7 +127,7 @@ fn table(document: &Document, fixes: &Fixes) -> String {
     let mut out = paragraph(&fixes.findings()) + "\n";
     for (index, fix) in fixes.fixes.iter().enumerate() {
         out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
-        for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.lines_of(fix).limit] {
+        for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
             out += &item("   ", &line);
         }
         let _ = writeln!(

@@ -173,8 +173,8 @@ impl Fixes {
                 self.reduction(run, fix)
             )
         }];
-        if fix.removes && !after.assessment.is_unsafe && after.verdict.lost_acks > 0 {
-            out.push("The lock service still loses a grant.".to_owned());
+        if fix.removes && !after.assessment.is_unsafe {
+            out.extend(self.remaining_loss(fix).map(str::to_owned));
         }
         if fix.is_luck && after.verdict.concurrent_work > Span::ZERO {
             let concurrent = rounded_length(after.verdict.concurrent_work);

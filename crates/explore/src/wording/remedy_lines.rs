@@ -95,21 +95,29 @@ impl Fixes {
         }
     }
 
+    /// Says that the lock or a grant is still lost in the repaired run. A protection does not promise to keep the lock.
+    pub(super) fn remaining_loss(&self, fix: &Fix) -> Option<&'static str> {
+        if fix.after.verdict.lost_acks > 0 {
+            Some("The lock service still loses a grant.")
+        } else if fix.purpose(self) == Purpose::Prevent && fix.after.losses > 0 {
+            Some("The holder still loses its lock.")
+        } else {
+            None
+        }
+    }
+
     /// Says what the scenario's own faults still do with a fix, unless [`Fixes::breaks_of`] does.
     fn remainder(&self, failure: Failure, fix: &Fix) -> Option<String> {
         let remains = |other: &Failure| other.occurs_in(&fix.after) && self.new_failure(fix) != Some(*other);
         // Damage at another start has a run of its own among the limits.
         let is_at_other_starts =
             failure != Failure::Damage && fix.shares.is_some_and(|shares| shares.of(failure) > 0.0);
-        let prevents = fix.purpose(self) == Purpose::Prevent;
         if let Some(left) = [Failure::Damage, Failure::NoProgress].into_iter().find(remains) {
             Some(format!("Some {} remains.", self.noun(left)))
         } else if failure == Failure::Stuck && !fix.removes {
             Some("The wait is still too long.".to_owned())
-        } else if prevents && fix.after.losses > 0 {
-            Some("The holder still loses its lock.".to_owned())
-        } else if fix.after.verdict.lost_acks > 0 {
-            Some("The lock service still loses a grant.".to_owned())
+        } else if let Some(loss) = self.remaining_loss(fix) {
+            Some(loss.to_owned())
         } else if is_at_other_starts {
             Some(format!("The {} remains at other starts of the fault.", self.noun(failure)))
         } else {

@@ -13,7 +13,7 @@ pub(crate) const IDEMPOTENT: &str = "This assumes a retry after `store_timeout`.
 /// Returns a sentence about a fault after which a holder applies its own write twice, for an answer that is otherwise safe.
 pub(crate) fn repeated_write(fault: &NewFault) -> String {
     let (clause, size) = (clause(fault, Role::Other), size(fault));
-    format!("One exception: if {clause}{size}, the holder sends its write again, and both are applied.")
+    format!("One exception: the holder can apply its own write twice, for example if {clause}{size}.")
 }
 
 /// Returns the name of a fault: "A's pause".

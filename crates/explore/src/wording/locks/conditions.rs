@@ -26,7 +26,8 @@ impl LockRow {
         let mut sentences = Vec::from_iter(self.needs());
         if self.problem.is_none() {
             let of_preset = if self.is_own() { None } else { self.preset_text() };
-            sentences.extend(self.condition().or(of_preset));
+            sentences.extend(of_preset);
+            sentences.extend(self.condition());
         }
         sentences.join(" ")
     }
