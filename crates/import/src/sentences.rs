@@ -418,13 +418,13 @@ pub(crate) fn marks(history: &History, from: Millis, to: Millis) -> Vec<(Millis,
     marks.into_iter().map(text).collect()
 }
 
-/// Says when a party does what: "at 05:49:24.120, A gives up".
 /// Returns true if a lesson step records an event of an imported log. Stored documents have no other sign of that than
 /// the beginning of the text.
 pub fn is_log_mark(step: &document::model::LessonStep) -> bool {
     step.text.strip_prefix(MARK_PREFIX).is_some_and(|event| event.starts_with("at "))
 }
 
+/// Says when a party does what: "at 05:49:24.120, A gives up".
 pub(crate) fn event_at(history: &History, event: &Event) -> String {
     let (at, party) = (time::clock(event.at), &history.parties[event.party]);
     if let Some(leader) = &event.entry.leader

@@ -131,7 +131,7 @@ async fn has_history(page: &Page, revisions: &[Value]) {
         let row = page.texts(&format!("[data-revision='{nth}'] .row-button > *")).await;
         let [change, sentence] = &row[..] else { panic!("{row:?}") };
         assert_eq!(*sentence, text(&revision["sentence"]));
-        // The change is described anew, from the stored texts.
+        // The page derives the description of the change from the stored texts.
         assert_eq!(change == "Original", revision["change"] == "Original");
         assert_eq!(change == "No value changed", revision["change"] == "no change", "{revision}");
     }

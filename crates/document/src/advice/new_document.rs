@@ -105,7 +105,7 @@ impl StorePart {
     }
 }
 
-/// Keys of a table behind a pooler in transaction mode. PostgreSQL takes a write whoever holds the advisory lock.
+/// Keys of a table behind a pooler in transaction mode. PostgreSQL does not check that the writer holds the lock.
 const TABLE_BEHIND_POOLER: &str =
     "kind = \"unfenced\" # The pooler sends a write on any connection, with or without the lock.";
 

@@ -70,6 +70,7 @@ const CHANGES: &[Change] = &[
     (&[("worker.B.renew.every", "9s")], "rare-renewals", "worker.B.renew.every"),
     (&[("host", "[{ name = \"B\", drift_ppm = -10000 }]")], "slow-clock", "worker.B.margin"),
     (&[("worker.B.renew.give_up", "{ after = \"15s\" }")], "late-stop", "worker.B.renew.give_up"),
+    (&[("worker.B.renew.check_every", "7s")], "late-stop", "worker.B.renew.check_every"),
     (
         &[("worker.B.program", "[{ acquire = \"job\" }, { release = \"job\" }, { write = \"billing\" }]")],
         "early-release",
