@@ -25,7 +25,7 @@ const PROGRAMS: &[(&str, &str)] = &[
     ("fencepost-live", "fencepost-live"),
 ];
 
-/// Newest version 2.N of glibc that a published program may need (docs/formats/compatibility.md).
+/// Newest version 2.N of glibc that a published program may need (docs/start/install.md).
 const GLIBC_MINOR_MAX: u32 = 34;
 
 /// Builds the command line and packs it with its man pages, its licences and its README.
