@@ -113,8 +113,8 @@ pub(super) fn during_attempt(
     Some(Probe { candidate: probe.at.saturating_sub(lead).max(steady.first_start), ..probe })
 }
 
-/// Number of later renewals that a fault hits.
-const LATER_RENEWALS: u64 = 16;
+/// Most later renewals that a fault hits.
+const LATER_RENEWALS: u64 = 48;
 
 /// Returns a run in which the fault hits a later renewal; `None` after the last one.
 ///
@@ -130,7 +130,8 @@ pub(super) fn at_later_renewal(
     let check_every = millis(configuration.client().renew.check_every?.0);
     let (later, (first, last)) = (nth / 2 + 1, starts(steady));
     let delay = later * check_every.div_ceil(LATER_RENEWALS).next_multiple_of(steady.period);
-    if later > LATER_RENEWALS || delay == 0 || last + delay > millis(HORIZON_MAX) / 2 {
+    let repeats_phase = delay.is_multiple_of(check_every);
+    if later > LATER_RENEWALS || repeats_phase || last + delay > millis(HORIZON_MAX) / 2 {
         return None;
     }
     let answered = first + millis(configuration.round_trip());

@@ -200,8 +200,8 @@ impl WorstCase {
     fn probe_later_renewal(&mut self) -> Result<Stage, Stage> {
         let nth = self.round.saturating_sub(self.experiment.own_rounds());
         match phases::at_later_renewal(&self.experiment, nth, self.examined_size(), self.worst) {
-            Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-            None => Ok(Stage::Done),
+            Some(probe) if self.experiment.cost < COST_MAX => self.examine(probe).map(|()| Stage::OwnRuns),
+            _ => Ok(Stage::Done),
         }
     }
 
