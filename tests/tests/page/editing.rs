@@ -256,7 +256,8 @@ async fn tune_changes_durations(page: &Page) {
 
     let track = page.seen("[data-slider='lock.ttl']").await.middle();
     page.press(Pointer::Mouse, track).await;
-    page.move_pointer(Pointer::Mouse, track, (track.0 + 13.0, track.1), 5).await;
+    // A longer move can put the end of the lease, and with it the knob, beyond the view.
+    page.move_pointer(Pointer::Mouse, track, (track.0 + 6.0, track.1), 5).await;
     page.shows_track(true).await;
     page.release(Pointer::Mouse).await;
     assert_ne!(now().await, "19s");

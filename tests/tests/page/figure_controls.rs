@@ -1,7 +1,6 @@
 //! The controls of `<fence-post>` with a real mouse and a finger. Outside its shadow root, their events have another target.
 
 use document::Document;
-use fantoccini::key::Key;
 use scenario::link::Link;
 
 use crate::appearance::wait_two_frames;
@@ -88,7 +87,9 @@ async fn the_menu_takes_a_press_and_closes_after_one_outside(reader: &Reader<'_>
     reader.sees("#messages[aria-pressed=true]").await;
     reader.taps("#speed").await;
     reader.sees("#more[open] #speed:focus").await;
-    reader.page.press_key(Key::Enter).await;
+    // The open list would take the next press, and WebDriver's keys do not reach that of Firefox.
+    reader.page.run(&Host::Figure(0).script("root.querySelector('#speed').blur()"), vec![]).await;
+    reader.sees("#more[open]").await;
     reader.taps(".verdict-sentence").await;
     reader.sees("#more:not([open])").await;
 }
