@@ -19,8 +19,9 @@ models still agree with them, or that the difference is a known one.
 `cargo xtask conformance` makes the recordings: it starts real servers with real clients, and pauses, kills and
 isolates them. The model runs the same scenario many times, with the fault at different instants.
 
-BullMQ and Celery ran each job three times, and their presets run it with many phases of the timers. A job's run count
-agrees if some simulation reproduces it. With its default phases, a preset must show the damage of each job that ran twice.
+For BullMQ and Celery, each experiment was recorded three times, and counts how often a job was executed. The model repeats
+it with many offsets between its timers, and agrees if one of these runs has the same count. If the real job was executed twice,
+the model must also show that damage with its default settings.
 
 In the repository, `tests/conformance` has the single checks in `checks`, `scripts` and `jobs`, and the results of each real
 version in `recorded`. Its `README.md` explains how to record them again.
@@ -29,12 +30,12 @@ version in `recorded`. Its `README.md` explains how to record them again.
 const CODE: &str = "\
 ## Code of the page
 
-The recorder also runs the code samples of the tab *Code* on real servers. These runs do not count as checks above.
-`tests/conformance/recorded/code.toml` lists the situations in which each file ran. The code must work if the lock is
-*free*, and must not continue if the lock is *held*, after an *error*, or if the server is *silent*.
+The recorder also runs the code samples of the tab *Code* on real servers. The table above does not include these runs.
+`tests/conformance/recorded/code.toml` lists the situations in which each file ran. A sample must start its protected
+work if the lock is *free*. It must not do so if the lock is *held*, if the server returns an *error*, or if the server is *silent*.
 
-With a silent server, code for a lock stops before the lease expires. There are two exceptions: `node-redlock.js` stops up to
-about 3 s later, and psql waits without a time limit.
+If the server stops answering, each sample for a lock gives up before its lease expires. There are two exceptions:
+`node-redlock.js` gives up as much as 3 s after the expiry, and psql waits without a time limit.
 
 A comment at the top of each file says if it was run or only read, and where it differs from the scenario. Settings of the
 servers are not part of the code. `lock/patroni.yml` runs with two nodes on etcd, but without the watchdog. These files do not
@@ -93,8 +94,8 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
     let mut page = INTRODUCTION.to_owned();
     let _ = writeln!(
         page,
-        "\nAn answer agrees if it is the same. Times agree if all of them lie in the model's range, with a tolerance on\n\
-         both sides: {:.0} % of the model's longest time, at least {:.0} ms and at most {:.0} ms.",
+        "\nA check of a reply agrees if the model replies as the real server did. A check of a time agrees if every measurement\n\
+         lies between the model's shortest and longest time. The tolerance at each end is {:.0} % of the model's longest time, at least {:.0} ms and at most {:.0} ms.",
         TOLERANCE_SHARE * 100.0,
         TOLERANCE_MIN * 1_000.0,
         TOLERANCE_MAX * 1_000.0,
