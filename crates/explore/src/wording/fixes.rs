@@ -338,6 +338,7 @@ impl Fixes {
         {
             out.push(format!("New risk: {}.", self.noun(new)));
         }
+        out.extend(fix.remedies.iter().filter_map(|remedy| remedy.kind.risk()).map(str::to_owned));
         out.extend(fix.lint_error.map(|rule| format!("It adds a risky setting ({}).", rule.name())));
         out.join(" ")
     }

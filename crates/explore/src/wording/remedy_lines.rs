@@ -1,5 +1,6 @@
 //! The first fixes in a few words: what to do, its effect, its price, and what it does not cover.
 
+use document::remedies::RemedyKind;
 use document::text::capitalised;
 
 use crate::kit::outcome::Failure;
@@ -69,8 +70,9 @@ impl Fixes {
         let settings: Vec<&str> = fix.remedies.iter().filter_map(|remedy| remedy.setting).collect();
         let names = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join("; ")) };
         let run = self.failures.get(fix.repairs);
-        let preconditions: Vec<&str> =
-            fix.remedies.iter().filter_map(|remedy| remedy.kind.precondition()).collect();
+        // A risk is part of the limit, which every listed fix shows.
+        let kinds = fix.remedies.iter().map(|remedy| remedy.kind).filter(|kind| kind.risk().is_none());
+        let preconditions: Vec<&str> = kinds.filter_map(RemedyKind::precondition).collect();
         let remainder = run.and_then(|run| self.remainder(run.failure, fix));
         RemedyLines {
             precondition: preconditions.join(" "),

@@ -127,6 +127,8 @@ pub fn csv(odds: &Odds) -> String {
 pub fn fixes_json(fixes: &Fixes) -> Value {
     let fix = |fix: &Fix| {
         let snippets = fix.snippets();
+        let preconditions: Vec<&str> =
+            fix.remedies.iter().filter_map(|remedy| remedy.kind.precondition()).collect();
         json!({
             "name": fix.name,
             "set": set(&fix.changes),
@@ -140,7 +142,7 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
             "places": by_format(&snippets, |snippet| snippet.place),
             "repairs": fixes.failures.get(fix.repairs).map(|run| run.failure.name()),
             "purpose": fix.purpose(fixes).name(),
-            "precondition": fixes.lines_of(fix).precondition,
+            "precondition": preconditions.join(" "),
             "removes": fix.removes,
             "text": fixes.effect_of(fix),
             "still_breaks": fix.still_breaks.iter().map(failed_run).collect::<Vec<_>>(),

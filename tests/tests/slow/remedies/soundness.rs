@@ -144,3 +144,57 @@ fn a_lost_grant_that_the_store_absorbs_gets_no_further_check() {
     let answer = conclusion(&document);
     assert!(!answer.contains("not enough"), "{answer}");
 }
+
+/// Two workers with these keys, of which the second starts a second later.
+fn two_workers(top: &str, worker: &str) -> Document {
+    let second = r#"{ name = "B", extends = "A", start = "1s" }"#;
+    Document::parse(&format!("version = 1\n{top}\nworker = [{{ name = 'A', {worker} }}, {second}]")).unwrap()
+}
+
+#[test]
+fn updates_without_a_lock_get_a_version_check_that_drops_none() {
+    for store in ["balance", "bucket"] {
+        let document = two_workers(
+            &format!(
+                "duration = '40s'\nlock.kind = 'none'\nstore = [{{ name = '{store}', kind = 'unfenced' }}]"
+            ),
+            &format!(
+                "program = [{{ acquire = 'm' }}, {{ read = '{store}' }}, {{ work = '5s' }}, {{ write = '{store}' }}, {{ release = 'm' }}]"
+            ),
+        );
+        let found = listed(&document);
+        let first = found.recommended(Protect).next().unwrap();
+        let run = settled(&changed(&document, &first.changes));
+        assert_eq!((kinds(first)[0], run.items_done, run.assessment.is_unsafe), (Kind::Versions, 2, false));
+    }
+}
+
+#[test]
+fn a_short_job_keeps_its_lock_with_a_reserve_for_later_starts() {
+    let document = two_workers(
+        "duration = '119s'\nlock = { kind = 'postgres-row', ttl = '60s' }\nstore = [{ name = 'api', kind = 'external-api' }]",
+        "client = 'shedlock', every = '60s', program = [{ acquire = 'm' }, { work = '200ms' }, { write = 'api' }, { release = 'm' }]",
+    );
+    let found = listed(&document);
+    let first = found.recommended(Prevent).next().unwrap();
+    let mut later = changed(&document, &first.changes);
+    later.set("worker.B.start", "1.4s").unwrap();
+    assert_eq!((kinds(first), settled(&later).verdict.duplicates), (vec![Kind::HoldLonger], 0));
+    assert!(found.lines_of(first).limit.contains(Kind::HoldLonger.risk().unwrap()));
+}
+
+#[test]
+fn a_check_of_the_lease_names_a_pause_although_the_runs_are_long() {
+    let document = two_workers(
+        "duration = '120s'\nlock = { kind = 'zookeeper', ttl = '30s' }\nstore = [{ name = 'db', kind = 'unfenced' }]
+        fault = [{ id = 'gc', kind = 'pause', on = 'A', at = '8s', for = '50s' }]",
+        "client = 'curator-latch', store_timeout = '10000h', program = [{ acquire = 'm' }, { read = 'db' },
+            { repeat = 100, steps = [{ work = '6s' }, { write = 'db', effects = 0 }] }]",
+    );
+    let found = listed(&document);
+    let check = found.fixes.iter().find(|fix| kinds(fix) == [Kind::CheckBeforeWrite]).unwrap();
+    let broken = changed(&changed(&document, &check.changes), &check.still_breaks[0].changes);
+    let faults = broken.scenario().unwrap().fault;
+    let enabled: Vec<_> = faults.iter().filter(|fault| fault.enabled()).map(|fault| fault.kind()).collect();
+    assert_eq!((enabled, settled(&broken).assessment.is_unsafe), (vec![FaultKind::Pause], true));
+}

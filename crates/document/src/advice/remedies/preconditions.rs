@@ -26,11 +26,8 @@ impl RemedyKind {
                 "Change the running server first: if you only edit redis.conf, Redis restarts without its data. \
                  If CONFIG REWRITE fails, add both settings to its configuration afterwards."
             }
-            Self::MinReplicas => {
-                "Without a replica, Redis then rejects writes to all keys, not only to locks."
-            }
             Self::Etcd | Self::Redlock | Self::ConnectionLock => {
-                "Stop all workers for the switch: the old and the new lock do not exclude each other."
+                "Stop all workers for the switch: the new lock does not exclude those with the old code."
             }
             Self::LongerRetention => "The provider must let you choose how long it keeps its keys.",
             Self::KeepFence => "No write may be more than a day late.",
@@ -44,6 +41,18 @@ impl RemedyKind {
             Self::StopOnLoss | Self::StopAtOnce => "The work must be safe to interrupt.",
             Self::CountFromRequest | Self::CheckBeforeWrite => {
                 "If the library does not tell when the lease ends, your program must keep that time itself."
+            }
+            Self::ReadProgress => "The store must be able to tell which items are done.",
+            _ => return self.risk(),
+        })
+    }
+
+    /// Returns the precondition if it is a failure that the remedy adds or leaves in any system.
+    pub const fn risk(self) -> Option<&'static str> {
+        Some(match self {
+            Self::HoldLonger => "A worker that starts after the lock is free runs the job again.",
+            Self::MinReplicas => {
+                "Without a replica, Redis then rejects writes to all keys, not only to locks."
             }
             Self::FixedLease | Self::LimitRenewals => "A job that takes longer then loses its lock.",
             Self::ShorterLockDelay | Self::SmallerMargin => {

@@ -65,7 +65,7 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 }
 
 /// Keeps the lock for a time from its grant. That time exceeds the difference of the workers' clocks, by which their
-/// starts differ.
+/// starts differ. Where there is room, it also exceeds the difference of their written starts.
 fn hold_at_least(edits: &mut Edits<'_>, most: Span) -> Option<()> {
     let Scenario { worker, host, .. } = edits.scenario;
     let offsets = worker.iter().map(|worker| {
@@ -74,7 +74,9 @@ fn hold_at_least(edits: &mut Edits<'_>, most: Span) -> Option<()> {
     });
     let skew = Span::from_micros(offsets.clone().max()?.abs_diff(offsets.min()?));
     let (now, _) = edits.extremes(&|client| Some(client.worker.hold_at_least.unwrap_or_default().0))?;
-    let least = edits.longer(now.max(skew), most)?;
+    let (first, last) = edits.extremes(&|client| Some(client.worker.start.unwrap_or_default().0))?;
+    let spread = (skew + last.saturating_sub(first)).min(most.scaled(1, 2));
+    let least = edits.longer(now.max(skew).max(spread), most)?;
     edits.is_toward_default = now <= skew; // A short task then runs on every worker.
     edits.workers(WorkerKey::HOLD_AT_LEAST, &text(least), &|client| !client.worker.locks().is_empty());
     Some(())

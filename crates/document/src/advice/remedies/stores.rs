@@ -3,8 +3,8 @@
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
 use crate::base::limits::DURATION_MAX;
-use crate::base::{Owner, Path, StoreKey};
-use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, visit};
+use crate::base::{Owner, Path, StoreKey, WorkerKey};
+use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, Worker, visit};
 use crate::syntax::value::Value;
 
 /// A product that the name of a store suggests. It checks versions, but can have neither a fence nor a unique key.
@@ -53,6 +53,10 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let has_objects = |store: &Store| Product::of(&store.name) == Some(Product::ObjectStore);
             edits.stores(StoreKey::KIND, "s3-manifest", &|store| is_row(store) && has_objects(store));
             edits.stores(StoreKey::KIND, "versioned-row", &|store| is_row(store) && !has_objects(store));
+            let stores = edits.stores.clone();
+            edits.workers(WorkerKey::ON_REJECTED_WRITE, "restart", &|client| {
+                needs_retry(scenario, client.worker, &stores)
+            });
         }
         Kind::UniqueKey => {
             for store in scenario.store.iter().filter(|store| is_row(store) && takes_items(scenario, store)) {
@@ -68,6 +72,12 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         _ => return None,
     }
     Some(())
+}
+
+/// Returns true if a worker updates one of these stores without a lock. A conflict is then usual, and must not end its update.
+fn needs_retry(scenario: &Scenario, worker: &Worker, stores: &[&str]) -> bool {
+    let has_no_lock = matches!(scenario.lock, Lock::None(_)) || worker.locks().is_empty();
+    has_no_lock && stores.iter().any(|store| scenario.is_update(worker, store))
 }
 
 /// Returns the remedy by which the lock's own database would check each write. A library keeps its lease row to itself.
@@ -119,6 +129,12 @@ pub(super) fn words(
     let is_fenced =
         |store: &Store| store.kind == StoreKind::FencedRow && stores.contains(&store.name.as_str());
     match kind {
+        Kind::Versions if scenario.worker.iter().any(|worker| needs_retry(scenario, worker, stores)) => {
+            Some((
+                "a version check at {stores}, with a retry after a conflict",
+                "check versions at {stores}, and retry after a conflict",
+            ))
+        }
         Kind::Versions if are_all(Product::ObjectStore) => {
             Some(("writes with If-Match at {stores}", "write to {stores} with If-Match"))
         }

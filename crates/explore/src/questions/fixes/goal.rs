@@ -280,8 +280,11 @@ pub(super) fn is_no_worse(before: &Judged, after: &Judged) -> bool {
 /// Returns true if a change lets the work finish as before in a run without faults.
 pub(super) fn works_as_before(before: &Judged, after: &Judged) -> bool {
     let finishes = before.losses > 0 && after.programs_finished >= before.programs_finished.min(1);
+    // A worker that starts again after a conflict counts as a loss, too.
+    let resolves_conflict =
+        before.assessment.is_unsafe && after.programs_finished >= before.programs_finished.max(1);
     is_no_worse(before, after)
-        && (after.losses == 0 || finishes)
+        && (after.losses == 0 || finishes || resolves_conflict)
         && (after.verdict.valid_rejected <= before.verdict.valid_rejected || before.assessment.is_unsafe)
 }
 

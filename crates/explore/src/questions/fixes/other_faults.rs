@@ -50,6 +50,11 @@ fn own_kind(scenario: &Scenario, goal: &Goal) -> Option<FaultKind> {
     fault.map(Fault::kind).or(has_offset.then_some(FaultKind::ClockJump))
 }
 
+/// Returns true for the fault that defeats every check that the holder makes itself.
+fn holds_back_write(entry: &Entry) -> bool {
+    entry.is_long && (entry.role, entry.fault.form) == (Role::Holder, Form::PauseBeforeSend)
+}
+
 fn is_restart(entry: &Entry) -> bool {
     (entry.role, entry.fault.form) == (Role::Servers, Form::Crash) && !entry.fault.on.is_empty()
 }
@@ -81,7 +86,13 @@ impl Fixed {
         let has_own_limit = fix.is_defeated();
         // Long runs leave budget for little else, so each usual fault gets one run before any gets more.
         let is_basic = |entry: &Entry| is_basic(entry, &self.scenario);
-        let basic = if has_own_limit { None } else { first_flaw(runner, &is_basic, 1)? };
+        let mut basic = None;
+        if !has_own_limit && fix.has_unchecked_store {
+            basic = runner.within(runner.share(2), |runner| first_flaw(runner, &holds_back_write, STARTS))?;
+        }
+        if !has_own_limit && basic.is_none() {
+            basic = first_flaw(runner, &is_basic, 1)?;
+        }
         let has_tried_basics = !runner.is_spent();
         let repeat = survey.repeated_write(runner)?;
         self.add_faults_of_holder(runner, subject, &survey, own_kind, fix)?;

@@ -53,9 +53,17 @@ impl Fixes {
         self.fixes.iter().filter(move |fix| fix.purpose(self) == purpose)
     }
 
-    /// Returns the fixes that a short answer shows for a purpose: at most three, and none that works only by luck.
+    /// Returns the fixes that a short answer shows for a purpose: at most three, none that works only by luck, and none that
+    /// differs from an earlier one only in a value.
     pub fn recommended(&self, purpose: Purpose) -> impl Iterator<Item = &Fix> {
-        self.with_purpose(purpose).filter(|fix| !fix.is_luck).take(FIRST)
+        let kinds = |fix: &Fix| fix.remedies.iter().map(|remedy| remedy.kind).collect::<Vec<_>>();
+        let mut shown: Vec<&Fix> = Vec::new();
+        for fix in self.with_purpose(purpose).filter(|fix| !fix.is_luck) {
+            if shown.iter().all(|earlier| kinds(earlier) != kinds(fix)) {
+                shown.push(fix);
+            }
+        }
+        shown.into_iter().take(FIRST)
     }
 }
 
