@@ -108,7 +108,8 @@ impl RemedySet {
         }
         // A fence without tokens rejects every write.
         let is_unsupported = checks.contains(&RemedyKind::Fence) && has_fence && has_no_token(&self.scenario);
-        (!is_unsupported).then_some(self.remedies)
+        let has_unused_counter = checks.contains(&RemedyKind::Counter) && !has_fence;
+        (!is_unsupported && !has_unused_counter).then_some(self.remedies)
     }
 }
 

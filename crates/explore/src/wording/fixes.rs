@@ -310,6 +310,8 @@ impl Fixes {
         }
         if !fix.is_defeated() {
             out.push(self.without_breaks(fix));
+        } else if fix.still_breaks.iter().any(|run| run.origin == Origin::RepeatedWrite) {
+            out.push("The holder can also repeat its own write.".to_owned());
         }
         let names = |failure| {
             fix.still_breaks.iter().any(|run| run.failure == failure && run.origin != Origin::RepeatedWrite)

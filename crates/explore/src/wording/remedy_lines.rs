@@ -6,7 +6,7 @@ use document::text::capitalised;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::labels::{idle, joined};
 use crate::questions::fixes::order::FIRST;
-use crate::questions::fixes::{Fix, Fixes, Purpose};
+use crate::questions::fixes::{FailedRun, Fix, Fixes, Purpose};
 
 /// A fix in a few short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -77,19 +77,22 @@ impl Fixes {
         RemedyLines {
             precondition: preconditions.join(" "),
             heading: capitalised(&joined(&fix.remedies, |remedy| &remedy.action)) + &names,
-            effect: run.map(|run| self.short_effect(run.failure, fix)).unwrap_or_default(),
+            effect: run.map(|run| self.short_effect(run, fix)).unwrap_or_default(),
             price: self.price(fix).unwrap_or_else(|| "Same takeover, same renewals.".to_owned()),
             limit: remainder.into_iter().chain([self.breaks_of(fix)]).collect::<Vec<_>>().join(" "),
         }
     }
 
-    fn short_effect(&self, failure: Failure, fix: &Fix) -> String {
+    fn short_effect(&self, run: &FailedRun, fix: &Fix) -> String {
+        let failure = run.failure;
+        let is_of_other_run = fix.repairs > 0 && !run.condition.is_empty();
         let noun = self.noun(failure);
         match fix.shares {
             _ if failure == Failure::Stuck => format!("In this run, nobody works for {}.", idle(&fix.after)),
             _ if !fix.removes && failure == Failure::Lost => "The work resumes.".to_owned(),
             _ if !fix.removes => format!("Less {noun} in this run."),
             _ if fix.is_luck => format!("No {noun} in this run, by luck."),
+            _ if is_of_other_run => format!("No {noun} {}.", self.scope(run)),
             Some(shares) if shares.is_free_of(failure) => {
                 format!("No {noun} in any {} run.", if shares.proven { "varied" } else { "sampled" })
             }

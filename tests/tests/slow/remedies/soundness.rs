@@ -198,3 +198,30 @@ fn a_check_of_the_lease_names_a_pause_although_the_runs_are_long() {
     let enabled: Vec<_> = faults.iter().filter(|fault| fault.enabled()).map(|fault| fault.kind()).collect();
     assert_eq!((enabled, settled(&broken).assessment.is_unsafe), (vec![FaultKind::Pause], true));
 }
+
+#[test]
+fn a_message_that_a_crash_loses_gets_a_late_acknowledgement_and_a_key() {
+    for (store, key) in [("unfenced", Kind::UniqueKey), ("external-api", Kind::IdempotencyKeys)] {
+        let document = two_workers(
+            &format!(
+                "duration = '90s'\nlock.kind = 'message-queue'\nstore = [{{ name = 'db', kind = '{store}' }}]
+                fault = [{{ id = 'off', kind = 'power-off', on = 'A', at = '4s' }}]"
+            ),
+            "client = 'sqs-consumer', program = [{ acquire = 'm' }, { release = 'm' }, { work = '10s' }, { write = 'db' }]",
+        );
+        assert_eq!(listed(&document).fixes.first().map(kinds), Some(vec![Kind::ReleaseLast, key]));
+    }
+}
+
+#[test]
+fn a_forced_unlock_gets_remedies_with_their_limits_and_no_unused_counter() {
+    let document = two_workers(
+        "duration = '60s'\nlock = { kind = 'redis', ttl = '30s' }\nstore = [{ name = 'api', kind = 'external-api' }]
+        fault = [{ id = 'unlock', kind = 'force-unlock', at = '2s' }]",
+        "program = [{ acquire = 'm' }, { read = 'api' }, { items = 3, steps = [{ work = '3s' }, { write = 'api' }] }, { release = 'm' }]",
+    );
+    let found = listed(&document);
+    let wait = found.fixes.iter().find(|fix| kinds(fix) == [Kind::WaitForHolder]).unwrap();
+    assert_eq!((wait.cost.takeover, wait.still_breaks.is_empty()), (found.cost.takeover, false));
+    assert!(found.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::Counter)));
+}

@@ -58,7 +58,11 @@ impl RemedyKind {
             Self::ShorterLockDelay | Self::SmallerMargin => {
                 "A shorter pause than before then makes a write late."
             }
-            Self::ShorterLease | Self::Expiry | Self::Keepalives | Self::IdleTimeout => {
+            Self::NoHealthCheck => "The lock of a host that is lost then lasts until its session expires.",
+            Self::Expiry => {
+                "A holder that does not renew within that time then loses its lock while it works."
+            }
+            Self::ShorterLease | Self::Keepalives | Self::IdleTimeout => {
                 "A shorter pause or outage than before then costs a holder its lock."
             }
             _ => return None,

@@ -65,11 +65,16 @@ pub(super) fn singles(index: usize, goal: &Goal, protections: &[Vec<Kind>]) -> V
         sets.retain(|kinds| !protections.contains(kinds));
         sets.extend_from_slice(protections);
     }
-    // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
-    if goal.run.failure == Failure::Damage && matches!(scenario.lock, Lock::MessageQueue(_)) {
-        let time = [Kind::Renew, Kind::RenewLonger, Kind::LongerLease].into_iter().find(applies);
+    // Every queue can deliver twice. So a consumer that gets more time, or acknowledges later, also needs a protection.
+    if matches!(scenario.lock, Lock::MessageQueue(_)) {
+        let corrections: &[Kind] = match goal.run.failure {
+            Failure::Damage => &[Kind::Renew, Kind::RenewLonger, Kind::LongerLease],
+            Failure::NoProgress => &[Kind::ReleaseLast],
+            Failure::Stuck | Failure::Lost => &[],
+        };
+        let correction = corrections.iter().copied().find(applies);
         let keys = [Kind::IdempotencyKeys, Kind::UniqueKey].into_iter().find(applies);
-        sets.extend(time.zip(keys).map(|(time, keys)| vec![time, keys]));
+        sets.extend(correction.zip(keys).map(|(correction, keys)| vec![correction, keys]));
     }
     // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
     if goal.run.failure == Failure::Stuck && applies(&Kind::Renew) {

@@ -228,7 +228,7 @@ impl Fix {
     /// Returns true if an operator acts after the crash. The fault that stands for this has a fixed time, so it
     /// does not fit runs with other faults.
     pub(crate) fn needs_operator(&self) -> bool {
-        self.sort() == Sort::Operation
+        self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::ForceUnlock)
     }
 
     /// Returns true if a fault defeats the fix other than by a holder's repeated write.

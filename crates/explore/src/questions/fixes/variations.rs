@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use document::model::{At, Fault, Scenario};
+use document::remedies::Sort;
 use document::text::{join_words, length};
 use document::{Document, FaultKey, Path, ValueChange};
 use kernel::Span;
@@ -219,7 +220,7 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
     let mut strips = Vec::new();
     for (index, range) in subject.ranges.iter().enumerate() {
         let is_replaced =
-            fix.needs_operator() || fix.changes.iter().any(|change| change.path == range.vary.path);
+            fix.sort() == Sort::Operation || fix.changes.iter().any(|change| change.path == range.vary.path);
         let search = || {
             if is_replaced {
                 return None;
