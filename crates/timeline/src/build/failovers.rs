@@ -7,7 +7,7 @@ use scenario::facts::{Failover, LeaseFate, Succession, failovers};
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::{Detail, FailoverShade, FaultFamily, LabelStyle, Point, Rect};
-use crate::placement::{HALF_LINE, beside, centred};
+use crate::placement::{HALF_LINE, beside};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     for failover in failovers(builder.scene.facts, builder.scene.topology) {
@@ -26,7 +26,6 @@ fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     ) else {
         return;
     };
-    let y = heading.rect.bottom() - HALF_LINE;
     let rect = Rect::span(x0, lanes.y, x1, lanes.bottom());
     builder.layout.failovers.push(FailoverShade { fault: failover.fault, rect });
 
@@ -44,14 +43,15 @@ fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     }
     let texts: Vec<&str> = texts.iter().map(String::as_str).chain([lack]).collect();
     let (left, right) = (lanes.x, builder.last_x);
-    let held = |x: f64, width: f64| Point { x: x.min(right - width).max(left), y };
-    let over = |width: f64| [rect.centre().x - width / 2.0, x0, x1 - width].map(|x| held(x, width)).to_vec();
-    let under = |width| centred(Rect::span(x0, rect.bottom(), x1, rect.bottom() + 2.0 * HALF_LINE), width);
-    // Beside the shade, the words can seem to be about another time.
-    let aside = |width: f64| vec![held(x1, width), held(x0 - width, width)];
+    // Beside the shade, the words would seem to be about another time.
+    let row = |y: f64, width: f64| {
+        [rect.centre().x - width / 2.0, x0, x1 - width]
+            .map(|x| Point { x: x.min(right - width).max(left), y })
+    };
+    let (above, below) = (heading.rect.bottom() - HALF_LINE, rect.bottom() + HALF_LINE);
     let label = builder.label(FaultFamily::Crash.hue(), 1);
-    label.texts(LabelStyle::ByBar, &texts, &|width| [over(width), under(width)].concat());
-    label.texts(LabelStyle::ByBar, &texts, &aside);
+    label.texts(LabelStyle::ByBar, &texts, &|width| row(above, width).to_vec());
+    label.texts(LabelStyle::ByBar, &texts, &|width| row(below, width).to_vec());
 }
 
 fn leases(builder: &mut LayoutBuilder<'_>, failover: &Failover) {

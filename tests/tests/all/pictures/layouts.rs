@@ -185,3 +185,24 @@ fn a_lease_is_trusted_too_long_from_its_real_end() {
     let layout = layout(&Scene::of(&run), &laptop());
     assert_eq!(layout.skew_gaps[0].deadline, Some(layout.scale.x(ended)));
 }
+
+#[test]
+fn the_label_of_a_time_without_a_leader_covers_that_time() {
+    let mut labelled = 0;
+    for story in ["double-charge", "playground", FIRST] {
+        for at in (650..12_000).step_by(1_000) {
+            let mut case = fencepost_tests::case(story, None);
+            let failover = format!("[{{ id = 'gc', kind = 'failover', at = '{at}ms', for = '7s' }}]");
+            case.document.set("fault", &failover).unwrap();
+            let layout = layout(&Scene::of(&case.run()), &laptop());
+            let is_of_shade = |text: &str| text.starts_with("no primary") || text.starts_with("no leader");
+            for label in layout.labels.iter().filter(|label| is_of_shade(&label.text)) {
+                let (area, shade) = (label.area(1.0), layout.failovers[0].rect);
+                let common = area.right().min(shade.right()) - area.x.max(shade.x);
+                assert!(common > area.w.min(shade.w) / 2.0, "{story}, {at} ms: {area:?}, {shade:?}");
+                labelled += 1;
+            }
+        }
+    }
+    assert!(labelled >= 18, "{labelled}");
+}
