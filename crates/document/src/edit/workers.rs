@@ -2,13 +2,15 @@
 
 use crate::base::{Owner, Path, Problem, WorkerKey};
 use crate::document::Document;
+use crate::product::inherit::OWN_KEYS;
 use crate::syntax::value::Value;
 
 impl Document {
     /// Returns the path at which the document states a worker's key: its own, or that of a worker that it extends.
     pub fn stated_at(&self, worker: &str, key: &str) -> Option<String> {
+        let is_inherited = OWN_KEYS.iter().all(|own| own.0 != key);
         // The count ends a circular inheritance.
-        let count = self.at("worker")?.as_array()?.len();
+        let count = if is_inherited { self.at("worker")?.as_array()?.len() } else { 1 };
         let ancestors = std::iter::successors(Some(worker), |name| self.parent(name)).take(count);
         let mut paths = ancestors.map(|name| Path::new(Owner::Worker, name, key));
         paths.find(|path| self.at(path).is_some()).map(String::from)

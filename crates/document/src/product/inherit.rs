@@ -1,6 +1,6 @@
 //! Resolves inherited settings of workers, and defaults that depend on other values.
 
-use crate::base::{Finding, Location, hint};
+use crate::base::{Finding, Location, WorkerKey, hint};
 use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
 use crate::product::defaults;
 
@@ -58,8 +58,17 @@ fn resolved(workers: &[Worker], index: usize) -> Result<Worker, Finding> {
     Ok(worker)
 }
 
-/// Copies the settings that `worker` lacks from `model`. Name, host, address, sidecar, identity and `extends` are
-/// not inherited.
+/// Keys that a worker does not inherit.
+pub(crate) const OWN_KEYS: [WorkerKey; 6] = [
+    WorkerKey::NAME,
+    WorkerKey::EXTENDS,
+    WorkerKey::HOST,
+    WorkerKey::SIDECAR,
+    WorkerKey::IDENTITY,
+    WorkerKey::ADDRESS,
+];
+
+/// Copies the settings that `worker` lacks from `model`, except for [`OWN_KEYS`].
 pub(crate) fn fill(worker: &mut Worker, model: &Worker) {
     let Worker {
         name: _,

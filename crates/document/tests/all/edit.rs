@@ -312,3 +312,12 @@ fn json_is_written_as_toml() {
     );
     assert!(written.contains("[variant.\"odd.name\"]\n"), "{written}");
 }
+
+#[test]
+fn a_key_that_is_not_inherited_is_stated_only_by_its_worker() {
+    let text = r#"worker = [{ name = "A", host = "h", margin = "1s" }, { name = "B", extends = "A" }]"#;
+    let document = Document::parse(text).unwrap();
+    let stated =
+        [("A", "host"), ("B", "host"), ("B", "margin")].map(|(worker, key)| document.stated_at(worker, key));
+    assert_eq!(stated, [Some("worker.A.host".to_owned()), None, Some("worker.A.margin".to_owned())]);
+}

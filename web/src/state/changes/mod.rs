@@ -69,8 +69,7 @@ impl<'a> Version<'a> {
 
     /// Returns the value that the document states, or that a worker inherits.
     fn value(&self, path: &Path) -> Option<&'a Value> {
-        const NOT_INHERITED: [&str; 4] = ["host", "address", "identity", "sidecar"];
-        if path.owner() == Owner::Worker && !NOT_INHERITED.contains(&path.key()) {
+        if path.owner() == Owner::Worker {
             self.document.at(&self.document.stated_at(path.name(), path.key())?)
         } else {
             self.document.at(path)
