@@ -71,7 +71,8 @@ impl Fixes {
         let names = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join("; ")) };
         let run = self.failures.get(fix.repairs);
         // A risk is part of the limit, which every listed fix shows.
-        let kinds = fix.remedies.iter().map(|remedy| remedy.kind).filter(|kind| kind.risk().is_none());
+        let kinds = fix.remedies.iter().map(|remedy| remedy.kind);
+        let kinds = kinds.filter(|kind| kind.precondition() != kind.risk());
         let preconditions: Vec<&str> = kinds.filter_map(RemedyKind::precondition).collect();
         let remainder = run.and_then(|run| self.remainder(run.failure, fix));
         RemedyLines {

@@ -225,3 +225,23 @@ fn a_forced_unlock_gets_remedies_with_their_limits_and_no_unused_counter() {
     assert_eq!((wait.cost.takeover, wait.still_breaks.is_empty()), (found.cost.takeover, false));
     assert!(found.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::Counter)));
 }
+
+#[test]
+fn a_session_timeout_that_the_servers_would_not_grant_names_their_setting() {
+    let document = two_workers(
+        "duration = '60s'\nlock = { kind = 'zookeeper', ttl = '15s' }",
+        "client = 'curator-latch', program = [{ acquire = 'm' }, { work = '5s' }, { release = 'm' }]",
+    );
+    let scenario = document.scenario().unwrap();
+    for (kind, seconds, needs_tick) in
+        [(Kind::LongerLease, 30, false), (Kind::LongerLease, 60, true), (Kind::ShorterLease, 3, true)]
+    {
+        let remedy = document.remedy(&scenario, kind, Some(kernel::Span::from_secs(seconds))).unwrap();
+        let changes_tick = remedy.changes.iter().any(|change| change.path == "lock.tick");
+        assert_eq!(
+            (changes_tick, remedy.action.contains("tickTime")),
+            (needs_tick, needs_tick),
+            "{seconds} s"
+        );
+    }
+}

@@ -34,7 +34,7 @@ use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
-use crate::base::{Owner, Path, Problem, WorkerKey};
+use crate::base::{LockKey, Owner, Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
@@ -115,6 +115,7 @@ impl Document {
         let duration = duration.unwrap_or_default();
         let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
         let duration = if is_in_minutes { rounded_length(duration) } else { length(duration) };
+        let changes_tick = changes.iter().any(|change| change.target().is(LockKey::TICK));
         let (phrase, action) = match (kind, &scenario.lock) {
             (RemedyKind::Renew, Lock::PostgresAdvisory(_)) => {
                 ("checks of the connection while the work lasts", "check the connection while the work lasts")
@@ -125,6 +126,10 @@ impl Document {
             (RemedyKind::HoldLonger, _) if changes[0].target().is(WorkerKey::HOLD_AT_LEAST) => {
                 ("a lock that is kept for at least {duration}", "keep the lock for at least {duration}")
             }
+            (RemedyKind::LongerLease | RemedyKind::ShorterLease, _) if changes_tick => (
+                "a lease of {duration}, with a tickTime that allows it",
+                "set the lease to {duration}, and the servers' tickTime to allow it",
+            ),
             _ => phrase
                 .map(|of_product| (of_product, "use {phrase}"))
                 .or_else(|| stores::words(kind, scenario, &stores))

@@ -47,7 +47,7 @@ impl RemedyKind {
         })
     }
 
-    /// Returns the precondition if it is a failure that the remedy adds or leaves in any system.
+    /// Returns a failure that the remedy adds or leaves in any system. It is also the precondition of a remedy without another.
     pub const fn risk(self) -> Option<&'static str> {
         Some(match self {
             Self::HoldLonger => "A worker that starts after the lock is free runs the job again.",
@@ -58,6 +58,11 @@ impl RemedyKind {
             Self::ShorterLockDelay | Self::SmallerMargin => {
                 "A shorter pause than before then makes a write late."
             }
+            Self::ConnectionLock | Self::SessionPooler | Self::TransactionScope => {
+                "The lock of a host that is lost can last until TCP keepalive ends its connection."
+            }
+            Self::LaterFailover => "After a real crash, nobody gets the lock for that long.",
+            Self::StopOnLoss => "The holder writes until it learns of the loss.",
             Self::NoHealthCheck => "The lock of a host that is lost then lasts until its session expires.",
             Self::Expiry => {
                 "A holder that does not renew within that time then loses its lock while it works."
