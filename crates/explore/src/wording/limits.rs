@@ -79,7 +79,7 @@ impl Safety {
                 let conditions = example.map(SafetyExample::conditions).unwrap_or_default();
                 format!("{fault} would {result} ({worker}, at {at}, as the only fault).{conditions}")
             }
-            Self::Damaged => "The scenario does damage even without faults.".to_owned(),
+            Self::Damaged => "A run of this scenario without any fault does damage.".to_owned(),
             Self::Unknown => String::new(),
         }
     }

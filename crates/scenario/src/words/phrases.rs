@@ -3,7 +3,8 @@
 use kernel::{FaultId, ProcessId, SimTime, Span};
 
 use super::sentence::Phrase;
-use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget};
+use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Loss};
+use crate::judge::verdict::LostBy;
 use crate::world::topology::{PlannedFault, Topology, promote_extend};
 use document::model::{Lock, Scenario, Shape};
 use document::text::{self, count, join_words, singular};
@@ -91,6 +92,20 @@ pub(crate) fn length(span: Span) -> String {
 
 pub(crate) fn plural(number: u64, one: &str, many: &str) -> String {
     if number == 1 { format!("1 {one}") } else { format!("{} {many}", count(number)) }
+}
+
+/// Returns the reason that sentences give for a loss. An advisory lock has no lease, and is gone only with its connection.
+pub(crate) fn loss_in_words(scenario: &Scenario, loss: Loss) -> Loss {
+    let has_no_lease = matches!(scenario.lock, Lock::PostgresAdvisory(_));
+    if loss == Loss::LeaseGone && has_no_lease { Loss::Disconnected } else { loss }
+}
+
+/// Applies [`loss_in_words`] to a loss that the holder has noticed.
+pub(crate) fn lost_by_in_words<'a>(scenario: &Scenario, by: LostBy<'a>) -> LostBy<'a> {
+    match by {
+        LostBy::Holder(loss) => LostBy::Holder(loss_in_words(scenario, loss)),
+        _ => by,
+    }
 }
 
 /// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.

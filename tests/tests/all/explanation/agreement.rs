@@ -159,6 +159,7 @@ fn the_sentences_are_those_of_the_golden_file() {
         story("lease-row", &["kind = 'clock-jump', on = 'n1', at = '19.1s', by = '10s'"]),
         story("message-processed-twice", &["kind = 'pause', on = 'A', at = '22.5s', for = '80s'"]),
         run(&document("two-leaders", &[("fault.cut.for", "800ms")])),
+        story("advisory-connection", &["kind = 'failover', at = '6s'"]),
     ]);
     let section = |run: &Run| format!("# {}\n{}{}\n", run.scenario.title, text_of(run), run.headline.text());
     let sections: Vec<String> = runs.iter().map(section).collect();

@@ -7,7 +7,7 @@ use crate::judge::facts::{
     Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, LeaderTerm, Lease, Loss, Stop,
 };
 use crate::judge::verdict::regressions;
-use crate::words::phrases::{deleter, instant, is_queue, length, reading, restart_extra};
+use crate::words::phrases::{deleter, instant, is_queue, length, loss_in_words, reading, restart_extra};
 use document::model::{Anchor, Client, EventKind, Kind, Lock, Worker};
 use document::text::{possessive, token};
 
@@ -395,7 +395,7 @@ impl EventWriter<'_> {
             }
             let Some((at, loss)) = belief.ended else { continue };
             let (name, lock) = (self.name(belief.worker), self.lock_name(&belief.lock));
-            let text = match loss {
+            let text = match loss_in_words(self.scenario, loss) {
                 Loss::Released | Loss::Crashed => continue,
                 // The worker's reaction has its own event.
                 Loss::StopTime if self.facts.incidents.iter().any(|incident| incident.gives_up(belief)) => {
@@ -403,9 +403,6 @@ impl EventWriter<'_> {
                 }
                 Loss::StopTime => self.stopped_text(belief, at),
                 Loss::Disconnected => format!("{name} gives up {lock}: its connection is closed"),
-                Loss::LeaseGone if self.scenario.lock.kind().ttl_min.0 == Span::ZERO => {
-                    format!("{name} gives up {lock}: its connection is closed")
-                }
                 Loss::LeaseGone => format!("{name} gives up {lock}: the service says its lease is gone"),
                 Loss::WriteRefused => format!("{name} gives up {lock}: the store rejected its write"),
                 Loss::Abandoned => format!("{name} does not release {lock}"),

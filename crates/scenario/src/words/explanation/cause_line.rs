@@ -21,7 +21,7 @@ use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Finding, has_only_leaders};
 use crate::judge::facts::{Block, Ending, FaultTarget, Lease, Loss, hit_by};
 use crate::judge::verdict::{LostBy, regressions};
-use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name};
+use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name, lost_by_in_words};
 use crate::words::sentence::Phrase;
 use crate::world::topology::Group;
 
@@ -283,7 +283,7 @@ impl<'a> Line<'a> {
         }
         let faults = self.nearest(&faults, at);
         let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
-        let text = match by {
+        let text = match lost_by_in_words(run.scenario, by) {
             LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
             LostBy::Holder(Loss::LeaseGone) => Phrase::of(name, "renewal was refused"),
             LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {

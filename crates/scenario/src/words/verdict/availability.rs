@@ -9,7 +9,7 @@ use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
 use crate::judge::facts::{Block, Ending, Loss};
 use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, periods_of, unfinished_jobs};
-use crate::words::phrases::{effect_words, instant, lock_name, plural};
+use crate::words::phrases::{effect_words, instant, lock_name, lost_by_in_words, plural};
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
 
@@ -169,7 +169,7 @@ impl<'a> Assessor<'a> {
     pub(in crate::words) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
         let (at, by) = self.earliest_loss(hold)?;
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
-        let (verb, at, how) = match by {
+        let (verb, at, how) = match lost_by_in_words(self.scenario, by) {
             LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
                 ("gave up", at, ": it does not renew its lease".to_owned())
             }
