@@ -1,6 +1,6 @@
 //! The numbers of the selected fault, what it did, and links to what else it could do or show.
 
-use document::model::{At, Fault};
+use document::model::{At, Fault, PausePoint};
 use document::text::drift;
 use document::{FaultKey, Key as _, Path};
 use leptos::prelude::*;
@@ -66,7 +66,10 @@ fn Hint() -> impl IntoView {
 
 /// Returns the key and the label of each number of a fault.
 fn numbers(fault: &Fault) -> Vec<(FaultKey, String)> {
+    // Such a pause is drawn from the later instant at which its process stops.
+    let waits_for_input = matches!(fault, Fault::Pause(pause) if pause.point == PausePoint::BeforeSend);
     let start = match fault.at() {
+        At::Instant(_) if waits_for_input => (FaultKey::AT, "planned at".to_owned()),
         At::Instant(_) => (FaultKey::AT, "at".to_owned()),
         At::After(after) => (FaultKey::AT_PLUS, format!("{}, plus", after.after)),
     };
@@ -169,4 +172,21 @@ fn FailoverLink() -> impl IntoView {
         view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button> }
     };
     move || note.get().map(|decided| view! { <span id="failover-note">{decided.map(button)}</span> })
+}
+
+#[cfg(test)]
+mod tests {
+    use document::Document;
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::numbers;
+
+    #[wasm_bindgen_test]
+    fn only_a_pause_before_a_send_has_a_planned_start() {
+        let mut document = Document::parse(scenario::story("lease-row").unwrap().text).unwrap();
+        for (point, label) in [("before-send", "planned at"), ("before-input", "at")] {
+            document.set("fault.pause.point", point).unwrap();
+            assert_eq!(numbers(&document.scenario().unwrap().fault[0])[0].1, label);
+        }
+    }
 }
