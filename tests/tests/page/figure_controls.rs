@@ -1,6 +1,7 @@
 //! The controls of `<fence-post>` with a real mouse and a finger. Outside its shadow root, their events have another target.
 
 use document::Document;
+use fencepost_tests::played;
 use scenario::link::Link;
 
 use crate::appearance::wait_two_frames;
@@ -9,6 +10,7 @@ use crate::driver::in_browser;
 use crate::embeds::{go, html, place_in, shows_run_of};
 use crate::input::Pointer;
 use crate::page::Page;
+use crate::playhead::shown;
 
 const STORY: &str = "kleppmann-gc-pause";
 const AUTHORS_EDIT: (&str, &str) = ("fault.gc.for", "17s");
@@ -110,11 +112,11 @@ async fn the_view_the_playback_and_the_folds_respond(reader: &Reader<'_>) {
     reader.taps("#play[aria-label=Pause]").await;
     reader.sees("#play[aria-label=Play]").await;
     let playhead = Host::Figure(0).script("return +root.querySelector('#playhead').ariaValueNow");
-    for (button, is_forward) in [("#step-on", true), ("#step-on", true), ("#step-back", false)] {
-        let before = reader.page.number(&playhead).await;
+    reader.taps("#show-result").await;
+    let steps = played(STORY, None, &[AUTHORS_EDIT]).explained().focus.steps;
+    for (button, step) in [("#step-on", 0), ("#step-on", 1), ("#step-back", 0)] {
         reader.taps(button).await;
-        let comparison = if is_forward { '>' } else { '<' };
-        reader.page.shown(button, &format!("{playhead} {comparison} {before}")).await;
+        reader.page.shown(button, &format!("{playhead} === {}", shown(steps[step].at))).await;
     }
     for fold in [".figure-more", "#legend", "#all-events"] {
         reader.taps(&format!("{fold} summary")).await;

@@ -21,7 +21,7 @@ async fn at(page: &Page) -> u64 {
 }
 
 /// Rounds an instant to milliseconds, as the page does.
-fn shown(at: SimTime) -> u64 {
+pub(crate) fn shown(at: SimTime) -> u64 {
     (at.as_micros() + 500) / 1_000
 }
 
