@@ -69,9 +69,13 @@ fn sslmode_means_what_it_means_for_psql() {
         |host, settings: &str| format!("--endpoint=postgres://postgres@{host}:{port}/postgres?{settings}");
     let [own, other] = ["own.pem", "ca.pem"].map(|file| format!("sslrootcert={}", staging.file(file)));
     let variables = [("PGPASSWORD", PASSWORD)];
+    // The run ends before its pause, and leaves a busy machine enough time for a grant.
+    let run = |endpoint: &str, variables: &[(&str, &str)]| {
+        let arguments = ["--on=postgres-advisory", "--until=2s", "--set=fault.f.at=3s", endpoint];
+        secret(with_workers(["", ""], &arguments, variables))
+    };
     for settings in ["", "sslmode=require", &format!("sslmode=verify-ca&{own}")] {
-        let arguments = ["--on=postgres-advisory", "--until=400ms", &url("127.0.0.1", settings)];
-        secret(with_workers(["", ""], &arguments, &variables)).exits(0);
+        run(&url("127.0.0.1", settings), &variables).exits(0);
     }
     for (endpoint, cause) in [
         (url("localhost", "sslmode=disable"), "no encryption"),
@@ -89,7 +93,7 @@ fn sslmode_means_what_it_means_for_psql() {
     std::fs::copy(staging.file("ca.pem"), &root).unwrap();
     refuses(&[&endpoint], &variables, "is not trusted");
     std::fs::copy(staging.file("own.pem"), &root).unwrap();
-    with_workers(["", ""], &["--on=postgres-advisory", "--until=400ms", &endpoint], &variables).exits(0);
+    run(&endpoint, &variables).exits(0);
     refuses(&[&url("localhost", "")], &[], "set PGPASSWORD");
     refuses(&[&url("localhost", "")], &[("PGPASSWORD", "zebra-wrong")], "password authentication failed");
 }
