@@ -1,4 +1,5 @@
-//! Mouse, touch and wheel input on the timeline, sent to the browser as real input.
+//! Mouse, touch and wheel input on the timeline, sent to the browser as real input. Each gesture waits until the picture
+//! stands still.
 
 use std::time::Duration;
 
@@ -28,6 +29,7 @@ pub(crate) enum Pointer {
 impl Page {
     /// Presses the mouse button or touches the screen.
     pub(crate) async fn press(&self, pointer: Pointer, at: (f64, f64)) {
+        self.stands_still().await;
         match pointer {
             Pointer::Mouse => {
                 self.mouse([move_to(at), PointerAction::Down { button: MOUSE_BUTTON_LEFT }]).await
@@ -87,6 +89,7 @@ impl Page {
 
     /// Turns the wheel while a key is pressed.
     pub(crate) async fn wheel(&self, (x, y): (f64, f64), by: (i64, i64), key: Option<Key>) {
+        self.stands_still().await;
         let turn = WheelAction::Scroll {
             duration: None,
             x: x.round() as i64,
@@ -100,6 +103,7 @@ impl Page {
 
     /// Drags with the mouse while a key is pressed.
     pub(crate) async fn drag_with(&self, key: Key, from: (f64, f64), to: (f64, f64)) {
+        self.stands_still().await;
         let half = ((from.0 + to.0) / 2.0, to.1);
         let steps = [
             move_to(from),
@@ -115,6 +119,7 @@ impl Page {
 
     /// Touches the screen with two fingers and moves them apart by `factor`, around their middle.
     pub(crate) async fn pinch(&self, one: (f64, f64), other: (f64, f64), factor: f64) {
+        self.stands_still().await;
         let middle = ((one.0 + other.0) / 2.0, (one.1 + other.1) / 2.0);
         let disagreements = |by: f64| [one, other].map(|(x, y)| (middle.0 + (x - middle.0) * by, y));
         self.fingers(Touch::Down, &disagreements(1.0)[..1]).await;

@@ -184,6 +184,11 @@ impl Page {
     /// Waits until the picture has its final lanes and axis after a gesture.
     pub(crate) async fn comes_to_rest(&self) {
         self.has_no_stage(".held").await;
+        self.stands_still().await;
+    }
+
+    /// Waits until the picture has followed the latest edit. Its transition can begin a frame after that.
+    pub(crate) async fn stands_still(&self) {
         wait_two_frames(self).await;
         self.has_no_stage(".gliding").await;
     }

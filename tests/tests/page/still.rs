@@ -289,12 +289,9 @@ fn moves_in_a_figure_change_only_the_run() {
     in_browser("figure-still", html(), async |page| {
         go(&page, "").await;
         let mut places = Places(0.0);
-        for (story, width) in sweeps::part_of([
-            ("billing", 700),
-            ("billing", 360),
-            ("consul", 700),
-            ("kleppmann-gc-pause", 360),
-        ]) {
+        let wide = sweeps::part_of([("billing", 700), ("consul", 700)]);
+        let on_phones = sweeps::part_of([("billing", 360), ("kleppmann-gc-pause", 360)]);
+        for (story, width) in wide.chain(on_phones) {
             let add = "document.body.innerHTML = `<fence-post story=${arguments[0]}></fence-post>`;
                 document.body.firstChild.style.width = arguments[1] + 'px'";
             page.run(add, vec![story.into(), width.into()]).await;
