@@ -71,7 +71,7 @@ pub enum PausePoint {
     /// Before the next input is handled.
     BeforeInput,
     /// After the next input is handled, but before the resulting messages are sent. No check that
-    /// the process makes can close this gap.
+    /// the process makes can close this gap. Further timers and messages of the same instant are handled too.
     BeforeSend,
 }
 

@@ -75,6 +75,8 @@ pub(crate) struct Process<D: MachineTypes> {
     pub(crate) pause_count: u16,
     /// Pauses that begin after the next input is handled, and hold back the resulting effects.
     pub(crate) pauses_before_send: Vec<FaultId>,
+    /// Time of the input with which such a pause has begun, until the process resumes.
+    pub(crate) stopped_at: Option<SimTime>,
     /// Incremented by each crash, so that messages and writes of an earlier incarnation are
     /// recognized.
     pub(crate) incarnation: u32,
@@ -118,6 +120,7 @@ impl<D: MachineTypes> Process<D> {
             down: Vec::new(),
             pause_count: 0,
             pauses_before_send: Vec::new(),
+            stopped_at: None,
             incarnation: 0,
             restored: false,
             timers: Vec::new(),
@@ -145,6 +148,12 @@ impl<D: MachineTypes> Process<D> {
         } else {
             Health::Running
         }
+    }
+
+    /// Returns true if an input has to wait in the inbox. A pause before a send lets the process take all inputs of one
+    /// instant, because no start could select a later one of them.
+    pub(crate) fn holds_inputs(&self, now: SimTime) -> bool {
+        self.health() == Health::Paused && !(self.inbox.is_empty() && self.stopped_at == Some(now))
     }
 
     /// Reports if `incarnation` is the current incarnation and the process is up.

@@ -19,7 +19,7 @@ impl<M: Machine> World<M> {
         trace: &mut Trace<TypesOf<M>>,
     ) -> bool {
         let state = &mut self.processes[process.index()];
-        let health = state.health();
+        let is_held = state.holds_inputs(self.now);
         let Some(timer) = state.timers.get_mut(slot) else { return false };
         if timer.queued != self.now {
             return false; // Stale: another entry is valid.
@@ -39,7 +39,7 @@ impl<M: Machine> World<M> {
             return false;
         }
         state.last_event.happens(self.now);
-        if health == Health::Paused {
+        if is_held {
             timer.held = true;
             state.inbox.push_back(Pending::Timer(slot));
             return false;
@@ -85,7 +85,7 @@ impl<M: Machine> World<M> {
         let addressee = if envelope.refused { envelope.from } else { envelope.to };
         self.used(addressee);
         let health = self.health(addressee);
-        if health == Health::Paused {
+        if self.processes[addressee.index()].holds_inputs(self.now) {
             self.processes[addressee.index()].inbox.push_back(Pending::Envelope(slot));
             return false;
         }
@@ -193,9 +193,10 @@ impl<M: Machine> World<M> {
         what: RecordKind<TypesOf<M>>,
         trace: &mut Trace<TypesOf<M>>,
     ) -> RecordId {
+        let state = &self.processes[process.index()];
         // Only this record tells when a pause before a send has stopped its process.
         let begins_pause = matches!(what, RecordKind::Input(_))
-            && !self.processes[process.index()].pauses_before_send.is_empty();
+            && (!state.pauses_before_send.is_empty() || state.pause_count > 0);
         if !begins_pause && !trace.selects(&what, cause) {
             return RecordId::NONE;
         }
@@ -221,12 +222,12 @@ impl<M: Machine> World<M> {
         let segment = self.hosts[self.processes[index].host.index()].clock.segment();
         let now = Now { mono: segment.mono_at(self.now), wall: segment.wall_at(self.now) };
         let state = &mut self.processes[index];
-        let caught = !state.pauses_before_send.is_empty();
-        if caught {
+        if !state.pauses_before_send.is_empty() {
+            state.stopped_at = Some(self.now);
             state.pause_count += state.pauses_before_send.len() as u16;
             state.pauses_before_send.clear();
         }
-        let defers = caught || state.disk.in_flight.is_some() || !state.backlog.is_empty();
+        let defers = state.pause_count > 0 || state.disk.in_flight.is_some() || !state.backlog.is_empty();
         // Move the machines out of the world, so that the machine and the world can be borrowed
         // mutably at the same time.
         let mut machines = std::mem::take(&mut self.machines);

@@ -293,6 +293,7 @@ impl<M: Machine> World<M> {
     /// Resumes a process: first sends the messages that the pause held back, then delivers the
     /// waiting inputs in the order in which they arrived.
     fn resume(&mut self, process: ProcessId, trace: &mut Trace<M::Types>) {
+        self.processes[process.index()].stopped_at = None;
         self.flush(process, trace);
         self.schedule_inbox(process);
     }

@@ -82,6 +82,25 @@ fn before_send_what_was_decided_is_held_and_sent_later_as_it_was_decided() {
 }
 
 #[test]
+fn before_send_all_inputs_of_one_instant_are_taken() {
+    let mut setup = Setup::new(2);
+    setup.sends(0, &[(10, 1, 1), (11, 1, 2)]);
+    setup.on(1, On::Boot, &[Act::Arm(9, 11)]);
+    setup.on(1, On::Message(1), &[Act::SendMono(0)]);
+    setup.fault(5, 50, pause(1, PausePoint::BeforeSend));
+    setup.run().check(
+        "b",
+        "0 b boots
+        5 b fault 0 begins
+        11 b timer 9
+        11 b takes 1
+        50 b fault 0 ends
+        50 b sends 11 to a (51)
+        50 b takes 2",
+    );
+}
+
+#[test]
 fn before_send_a_pause_that_never_sees_an_input_goes_away() {
     let mut setup = two_messages_and_a_timer();
     setup.on(1, On::AnyMessage, &[Act::Echo]);

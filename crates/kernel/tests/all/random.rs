@@ -95,6 +95,7 @@ proptest! {
     #[test]
     fn only_a_process_that_runs_takes_anything(setup in a_setup()) {
         let mut run = Run { world: World::new(setup.plan()), trace: Trace::recording() };
+        let mut stopped_at = vec![None; setup.processes.len()];
         loop {
             let health: Vec<Health> = (0..setup.processes.len() as u16).map(|process| run.health(process)).collect();
             let (seen, taken) = (run.trace.records().len(), run.world.inputs_taken());
@@ -105,11 +106,16 @@ proptest! {
             for record in new {
                 let process = record.process.index();
                 match record.what {
+                    // A pause before a send takes all inputs of the instant at which it stops the process.
+                    RecordKind::Input(_) if stopped_at[process] == Some(record.at) => prop_assert!(health[process] != Health::Down),
                     RecordKind::Input(_) => prop_assert_eq!(health[process], Health::Running),
                     RecordKind::Sent { .. } | RecordKind::Noted(_) => prop_assert!(health[process] == Health::Running || is_fault_end(&new[0])),
                     RecordKind::Persisted(_) => prop_assert!(health[process] != Health::Down),
                     RecordKind::Dropped => prop_assert_eq!(run.health(record.process.0), Health::Down),
                     RecordKind::Fault(_) => {}
+                }
+                if matches!(record.what, RecordKind::Input(_)) && run.health(record.process.0) == Health::Paused {
+                    stopped_at[process] = Some(record.at);
                 }
             }
             prop_assert!(run.world.inputs_taken() - taken <= 1, "a step delivers at most one input");

@@ -1,6 +1,6 @@
 //! Times of a pause before a send.
 //!
-//! Such a pause lets its process take one more input, and holds back the effects of that input. The trace has the fault
+//! Such a pause lets its process take the inputs of one more instant, and holds back their effects. The trace has the fault
 //! from its planned start, and those effects at its end. The facts have the standstill from the input on, and a worker's
 //! check before it.
 
@@ -46,7 +46,7 @@ impl Fold<'_> {
     fn take_held_check(&mut self, id: RecordId, input: &Record<SimTypes>) {
         let later = self.trace.records().iter().zip(0..).skip(id.0 as usize + 1);
         let until_next_input = later.take_while(|(next, _)| {
-            next.process != input.process || !matches!(next.what, RecordKind::Input(_))
+            next.process != input.process || !matches!(next.what, RecordKind::Input(_)) || next.at == input.at
         });
         let notes: Vec<_> = until_next_input
             .filter(|(note, _)| note.cause == id && matches!(note.what, RecordKind::Noted(_)))
