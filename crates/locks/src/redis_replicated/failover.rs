@@ -1,19 +1,22 @@
 //! Failover: promotes a replica and demotes an outdated primary.
 
-use kernel::{Keepalive, Mono, Now, ProcessId};
+use kernel::{Keepalive, Mono, Now, ProcessId, Span};
 
 use super::RedisReplicated;
 use super::backlog::Backlog;
-use super::replication::{PING_EVERY, Peer, PeerStatus};
+use super::replication::{PING_EPOCH, PING_EVERY, Peer, PeerStatus};
 use super::votes::{Source, VOTE};
-use crate::Note;
 use crate::service::ServiceOutput;
+use crate::{Note, kinds};
 
 /// Number of the connection that asks a Sentinel about the first server, for [`kernel::Plan::monitor`].
 pub const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
 
 /// A Sentinel answers when the votes of the replicas are due.
 const QUESTION: Keepalive = Keepalive { idle: VOTE, interval: PING_EVERY, count: 1 };
+
+/// Time by which a heartbeat is late when a replica pings the primary.
+const LATE: Span = Span::from_millis(10);
 
 impl RedisReplicated {
     /// Returns false for two servers, of which a replica could never have a majority.
@@ -24,8 +27,17 @@ impl RedisReplicated {
     /// Returns the time from which this replica finds the primary silent. A Sentinel counts `down_after` from the first
     /// ping that was not answered.
     fn silent_from(&self) -> Mono {
-        let last_heard = self.peers.iter().filter_map(|other| other.last_heard).max().unwrap_or_default();
-        last_heard + (PING_EVERY + self.config.down_after)
+        self.heartbeat_due() + self.config.down_after
+    }
+
+    fn heartbeat_due(&self) -> Mono {
+        self.peers.iter().filter_map(|other| other.last_heard).max().unwrap_or_default() + PING_EVERY
+    }
+
+    /// A Sentinel pings by its own clock, and a primary answers at once, however slow its clock is. A heartbeat that is in
+    /// time stands for that answer, so only a late one needs the ping.
+    pub(super) fn ping_of_primary_due(&self) -> Option<Mono> {
+        (!self.awaits_answer).then(|| self.heartbeat_due() + LATE)
     }
 
     pub(super) fn first_vote_due(&self) -> Option<Mono> {
@@ -49,6 +61,11 @@ impl RedisReplicated {
         self.votes.expire(now.mono);
         if self.promotion_due().is_some_and(is_due) {
             return self.promote(now, out);
+        }
+        if self.ping_of_primary_due().is_some_and(is_due) {
+            self.awaits_answer = true;
+            let ping = Peer::Ack { epoch: PING_EPOCH, offset: 0 };
+            out.to_peers.push((self.config.servers[self.primary], kinds::Peer::Redis(ping)));
         }
         let pings = is_due(self.next_ping);
         if pings {

@@ -28,7 +28,7 @@ use kernel::{Mono, Now, ProcessId, Span, StartReason};
 
 use self::backlog::Backlog;
 pub use self::failover::FIRST_SENTINEL_CONNECTION;
-use self::replication::{PING_EVERY, PeerStatus};
+use self::replication::{PING_EPOCH, PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
 use self::votes::Votes;
 use self::wait::DeferredReply;
@@ -81,6 +81,8 @@ pub struct RedisReplicated {
     next_ping: Mono,
     backlog: Backlog,
     votes: Votes,
+    /// True if this replica has pinged the primary since it last heard from one.
+    awaits_answer: bool,
     /// First and last time at which this primary has heard from a newer one.
     newer_primary_seen: Option<(Mono, Mono)>,
 }
@@ -101,6 +103,7 @@ impl RedisReplicated {
             next_ping: Mono::default(),
             backlog: Backlog::default(),
             votes: Votes::default(),
+            awaits_answer: false,
             newer_primary_seen: None,
         }
     }
@@ -141,6 +144,7 @@ impl Service for RedisReplicated {
         }
         self.deferred.clear();
         self.votes = Votes::default();
+        self.awaits_answer = false;
         self.newer_primary_seen = None;
         self.next_ping = now.mono + PING_EVERY;
         if self.is_primary {
@@ -176,7 +180,7 @@ impl Service for RedisReplicated {
                 self.deferred.iter().map(|deferred| deferred.until).min(),
             ]
         } else {
-            [self.first_vote_due(), self.promotion_due(), None]
+            [self.first_vote_due(), self.promotion_due(), self.ping_of_primary_due()]
         };
         own.into_iter().flatten().chain([self.next_ping]).min()
     }
@@ -210,6 +214,7 @@ impl Service for RedisReplicated {
             // The sender is an outdated primary: tell it about this one.
             Peer::State(_) if self.is_primary => self.send_state(now.mono, out),
             Peer::State(_) => {}
+            Peer::Ack { epoch: PING_EPOCH, .. } if self.is_primary => self.send_state(now.mono, out),
             &Peer::Ack { epoch, offset } if epoch == self.epoch && self.is_primary => {
                 self.peers[index] = PeerStatus { last_heard: Some(now.mono), offset };
                 self.answer_deferred(now.mono, out);

@@ -14,12 +14,15 @@ use crate::{Note, kinds};
 /// Interval of the heartbeats between servers.
 pub(super) const PING_EVERY: Span = Span::from_secs(1);
 
+/// Epoch of an [`Peer::Ack`] that acknowledges nothing, and only asks the primary for an answer. No primary has it.
+pub(super) const PING_EPOCH: u64 = 0;
+
 /// Message between servers.
 #[derive(Clone, Debug, kernel::TraceText)]
 pub enum Peer {
     /// Sent by a primary: its complete state. A replica sends one as its [vote](State::is_vote).
     State(Rc<State>),
-    /// Sent by a replica: acknowledges the changes up to `offset`.
+    /// Sent by a replica: acknowledges the changes up to `offset`. With the epoch 0, it is a ping.
     Ack {
         /// Epoch of the primary that made the changes.
         epoch: u64,
@@ -135,6 +138,7 @@ impl RedisReplicated {
     ) {
         self.peers[index].last_heard = Some(now);
         self.votes = Votes::default();
+        self.awaits_answer = false;
         let State { epoch, started_at, offset, ref redis, .. } = *state;
         let version = (epoch, Reverse(index), started_at, offset);
         if version < self.version() {

@@ -1,4 +1,4 @@
-//! The votes of Sentinels whose Redis process does not run.
+//! The votes of Sentinels whose Redis process does not run, or whose clocks differ.
 
 use scenario::Run;
 
@@ -85,5 +85,26 @@ fn the_last_of_five_servers_needs_two_other_sentinels() {
         ]);
         let run = run(PAIR, &[("lock.nodes", r#"["n1", "n2", "n3", "n4", "n5"]"#), ("fault", &all)]);
         assert_eq!(promoted(&run), expected);
+    }
+}
+
+#[test]
+fn no_drift_deposes_a_primary_that_answers() {
+    for nodes in ["['n1', 'n2']", "['n1', 'n2', 'n3']"] {
+        for (host, ppm) in [("n1", -350_000), ("n1", -900_000), ("n2", 1_000_000), ("n2", 9_000_000)] {
+            let drift = format!(r#"kind = "clock-drift", on = "{host}", at = "700ms", ppm = {ppm}"#);
+            let promotions = |all: &[&str]| {
+                promoted(&run(
+                    PAIR,
+                    &[("lock.nodes", nodes), ("lock.down_after", "200ms"), ("fault", &faults(all))],
+                ))
+                .len()
+            };
+            assert_eq!(
+                [promotions(&[&drift]), promotions(&[&drift, PRIMARY_CRASHES])],
+                [0, 1],
+                "{nodes}: {drift}"
+            );
+        }
     }
 }
