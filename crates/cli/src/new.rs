@@ -6,10 +6,11 @@ use anyhow::{Result, bail};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use document::Dur;
+use document::lint::Rule;
 use document::new_document::{Incident, LockChoice, STORES, System, Workload};
 
 use crate::CommandOutcome;
-use crate::output::write_output;
+use crate::output::{print_warning, write_output};
 
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
@@ -130,6 +131,12 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
         Some(FaultArg::Deploy) => Incident::Deploy,
     };
     system.incident_length = args.length.map(Into::into);
-    write_output(system.document()?.text().as_bytes(), args.output.as_deref())?;
+    let document = system.document()?;
+    for finding in document.lint(&document.scenario()?) {
+        if finding.rule == Rule::AdjustedLease {
+            print_warning(&finding.problem.message);
+        }
+    }
+    write_output(document.text().as_bytes(), args.output.as_deref())?;
     Ok(CommandOutcome::Done)
 }

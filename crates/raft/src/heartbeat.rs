@@ -105,6 +105,15 @@ impl<A: App> Raft<A> {
         out.arm(Timer::Election, leader.schedule_check(now, &self.config));
     }
 
+    /// Makes a leader step down if no majority has answered for a minimum election timeout. A server that calls this with
+    /// every heartbeat notices that at once. The regular quorum check can take twice as long.
+    pub fn step_down_if_cut_off(&mut self, now: Mono, out: &mut impl Outbox<RaftTypes<A>>) {
+        let State::Leader(leader) = &self.state else { return };
+        if leader.is_cut_off(self.position, self.config.election.min, now) {
+            self.follow(self.term, None, now, out);
+        }
+    }
+
     /// Handles a message that could not be delivered (etcd: `MsgUnreachable`, `MsgSnapStatus`).
     pub(crate) fn refused(&mut self, to: ProcessId, msg: &Message<A>) {
         let State::Leader(leader) = &mut self.state else { return };

@@ -40,6 +40,8 @@ pub(crate) struct Leader {
     pub(crate) window_began: Mono,
     /// Time of the next quorum check.
     check_due: Mono,
+    /// Time since which no tick was missed.
+    ticks_since: Mono,
     /// Time of the next tick that counts towards that check.
     tick_due: Mono,
     /// Reads that wait for the first commit of the term.
@@ -62,6 +64,7 @@ impl Leader {
             appends: 0,
             window_began: now,
             check_due: now + config.election.min,
+            ticks_since: now,
             tick_due: now + config.heartbeat,
             early_reads: Vec::new(),
             reads: VecDeque::new(),
@@ -72,7 +75,9 @@ impl Leader {
 
     /// Starts to count the ticks of an election timeout, and returns the time of the quorum check.
     pub(crate) fn schedule_check(&mut self, now: Mono, config: &Config) -> Mono {
-        self.tick_due = self.tick_due.max(now);
+        if now > self.tick_due {
+            (self.tick_due, self.ticks_since) = (now, now);
+        }
         self.check_due = now + config.election.min;
         self.check_due
     }
@@ -84,6 +89,7 @@ impl Leader {
         if now < due + config.heartbeat {
             return None;
         }
+        self.ticks_since = now;
         self.check_due = self.check_due + now.since(due);
         Some(self.check_due)
     }
@@ -104,6 +110,11 @@ impl Leader {
     /// Reports if a majority answered less than `span` ago.
     pub(crate) fn heard_majority_within(&self, me: usize, span: Span, now: Mono) -> bool {
         self.majority_of(me, |progress| progress.heard_within(span, now))
+    }
+
+    /// Reports if this leader has sent its heartbeats for `span`, and no majority has answered.
+    pub(crate) fn is_cut_off(&self, me: usize, span: Span, now: Mono) -> bool {
+        now.since(self.ticks_since) >= span && !self.heard_majority_within(me, span, now)
     }
 
     /// Returns the latest round of heartbeats that a majority has answered. The leader, at index

@@ -86,9 +86,10 @@ impl<'a> Client<'a> {
             GiveUp::FirstError => return Some(failure.min(self.ttl)),
             GiveUp::Never => return None,
         };
+        let awaits_failure = self.give_up == GiveUp::StopTime || failure < limit;
         Some(match self.renews {
             true if self.renew.blocking == Some(true) => limit + self.timeout,
-            true if self.anchor == Anchor::Failure && failure < limit => failure + limit,
+            true if self.anchor == Anchor::Failure && awaits_failure => failure + limit,
             _ => limit,
         })
     }

@@ -145,9 +145,17 @@ impl Client {
         self.reading_after(match self.config.policy.give_up {
             GiveUp::After(span) => span,
             // The client counts a lease that it renews without a failure as valid.
-            _ if self.config.policy.anchor == Anchor::Failure && self.failures == 0 => self.ttl,
+            _ if self.config.policy.anchor == Anchor::Failure && self.failures == 0 => {
+                self.ttl.max(self.first_failure_within())
+            }
             _ => self.ttl.saturating_sub(self.config.policy.margin),
         })
+    }
+
+    /// Returns a time after the start of a lease by which its renewal has succeeded or failed.
+    fn first_failure_within(&self) -> Span {
+        let policy = &self.config.policy;
+        if policy.renews { policy.renew_every + policy.timeout + Span::from_millis(1) } else { Span::ZERO }
     }
 
     /// Returns the time at which the client gives up the lock by itself, if its policy has one.

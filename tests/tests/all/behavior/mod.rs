@@ -18,6 +18,7 @@ mod restarts;
 mod schedules;
 mod sentinels;
 mod shutdowns;
+mod zookeeper;
 
 use document::Document;
 use document::remedies::RemedyKind;

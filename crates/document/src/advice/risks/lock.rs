@@ -20,6 +20,13 @@ const USUAL_GRACE: Dur = Dur(Span::from_secs(45));
 /// week of 1,500 writes per second.
 const RESTORE_BUMP: u64 = 1_000_000_000;
 
+/// ZooKeeper's servers grant at most 20 ticks.
+fn grant_whole_session(lock: &mut Lock) {
+    if let Lock::Zookeeper(servers) = lock {
+        servers.tick = Dur(servers.ttl.0.scaled(1, 20));
+    }
+}
+
 pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
     let (lock, mut all) = (&scenario.lock, Vec::new());
     /// Adds an entry if the lock is one of these services and its section meets the condition.
@@ -111,6 +118,12 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
     risk!(Etcd as s if s.clock == ClockKind::Wall => clock = ClockKind::Monotonic;
         remedy(Remedy::MonotonicServer, "monotonic")
         .warning(Rule::WallClockExpiry, "etcd measures leases with its wall clock. If the clock is set ahead, all locks are free at once."));
+
+    if matches!(lock, Lock::Zookeeper(_)) && lock.granted_ttl() < lock.ttl() {
+        let (granted, requested) = (length(lock.granted_ttl().0), length(lock.ttl().0));
+        all.push_mut(Risk::new("tick", grant_whole_session))
+            .cause(Sign::Always, &format!("the servers shorten the session from {requested} to {granted}"));
+    }
 
     risk!(Consul as s if s.health_check => health_check = false; remedy(Remedy::NoHealthCheck, "false"));
     risk!(Kubernetes | DynamodbLockClient as s if s.takeover == Takeover::UnchangedOnWall => takeover = Takeover::Unchanged;
