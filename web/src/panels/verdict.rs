@@ -27,7 +27,7 @@ pub(crate) struct Lines {
     pub(super) colour: Colour,
     pub(super) headline: String,
     pub(super) cause: String,
-    /// A line that is not about the result: what an import has assumed, or what to do next.
+    /// A line that is not about the result: what the run or an import has assumed, or what to do next.
     pub(super) note: String,
     /// True if the banner asks whether another fault breaks the scenario.
     pub(super) asks_for_other_faults: bool,
@@ -37,13 +37,13 @@ pub(crate) struct Lines {
 impl Lines {
     fn of_run(session: Session) -> Self {
         let run = session.live_run.get();
-        let Banner { colour, headline, cause, .. } = run.banner(Move::Opened);
+        let Banner { colour, headline, cause, condition, .. } = run.banner(Move::Opened);
         let is_undamaged = colour != Colour::Red;
         Self {
             colour,
             headline,
             cause,
-            note: run.focus.assumed.clone(),
+            note: format!("{} {}", condition.unwrap_or_default(), run.focus.assumed).trim().to_owned(),
             asks_for_other_faults: is_undamaged,
             offers_longer_run: is_undamaged && run.assessment.unsettled.is_some() && run.stopped_at.is_none(),
         }

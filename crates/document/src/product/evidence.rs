@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Product, includes};
+use super::{FixedBehavior, Product, includes};
 use crate::base::text::capitalised;
 use crate::model::{
     AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
@@ -180,7 +180,8 @@ impl Client<'_> {
     }
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
-    /// service, a "paused-server" of it, a "transaction-lock", "unconfirmed-reads" of a leader, or
+    /// service, a "paused-server" of it, a "transaction-lock" and "writes-in-transaction" under it,
+    /// "unconfirmed-reads" of a leader, "replicas-without-lag", a fence with a "deleted-token", or
     /// "long-work" that outlasts the renewals.
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
@@ -192,6 +193,12 @@ impl Client<'_> {
             "transaction-lock" => {
                 matches!(&*self.lock, Lock::PostgresAdvisory(lock) if lock.scope == AdvisoryScope::Transaction)
             }
+            "writes-in-transaction" => {
+                self.is_on("transaction-lock")
+                    && store.iter().any(|store| store.is_in_database_of(&self.lock))
+            }
+            "replicas-without-lag" => self.lock.has_replicas_without_lag(),
+            "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
             "worker.every" => self.worker.every.is_some(),
             "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,

@@ -15,6 +15,8 @@ pub struct Banner {
     pub cause: String,
     /// Sentences for a place with more room: the run's further trouble, and then what the latest move did.
     pub details: Vec<String>,
+    /// A short sentence about what a result without damage rests on, if a real system can lack that.
+    pub condition: Option<&'static str>,
 }
 
 /// The user's latest move, which the last detail of a [`Banner`] is about.
@@ -47,7 +49,17 @@ impl Run {
             headline: self.focus.summary.clone(),
             cause: self.focus.confirmed_cause.clone(),
             details: self.focus.availability.iter().cloned().chain(answer).collect(),
+            condition: self.survives_failover_without_lag().then_some("This assumes that no replica lags."),
         }
+    }
+
+    fn survives_failover_without_lag(&self) -> bool {
+        let has_new_leader =
+            self.facts.leader_terms.windows(2).any(|terms| terms[0].process != terms[1].process);
+        has_new_leader
+            && self.scenario.lock.has_replicas_without_lag()
+            && !self.assessment.violates_safety(&self.verdict)
+            && !self.is_recorded()
     }
 
     /// Says what the fault with this id did; `None` until [`Run::explain`] has tested it.

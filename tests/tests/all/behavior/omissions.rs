@@ -5,7 +5,7 @@ use document::model::{Client, FaultKind, Library};
 use document::product::Evidence;
 use explore::{Bounds, CounterexampleSearch, LockTable, Safety};
 use kernel::Span;
-use scenario::{Tone, simulate};
+use scenario::{Move, Tone, simulate};
 
 use super::document;
 
@@ -97,4 +97,35 @@ fn searches_name_the_condition_of_the_faults_that_they_try() {
     assert!(fencepost_tests::remedies::listed(&document).summary().contains(&condition()));
     let table = LockTable::new(&document, &["kube-scheduler"], None).unwrap();
     assert!(table.notes().iter().any(|note| note.contains(&condition())));
+}
+
+#[test]
+fn a_rollback_and_a_repeated_index_count_only_where_the_store_relies_on_them() {
+    let count = |lock, client: &str, store| {
+        let text = SCHEDULER.replace(r#"client = "kube-scheduler""#, client);
+        let scenario = document(&text, &[("lock", lock), ("store.data.kind", store)]).scenario().unwrap();
+        Evidence::of(&scenario).could_do_damage.len()
+    };
+    let transaction = "{ kind = 'postgres-advisory', scope = 'transaction' }";
+    assert_eq!(count(transaction, "", "session-checked"), 1);
+    assert_eq!(count(transaction, "", "versioned-row"), 0);
+    assert_eq!(count("{ kind = 'postgres-advisory' }", "", "session-checked"), 0);
+    let command = "client = 'consul-lock'\nsend_token = true";
+    assert_eq!(count("{ kind = 'consul' }", command, "fenced-row"), 1);
+    assert_eq!(count("{ kind = 'consul' }", command, "versioned-row"), 0);
+    assert_eq!(count("{ kind = 'consul', token = 'modify-index' }", command, "fenced-row"), 0);
+}
+
+#[test]
+fn a_failover_that_is_survived_without_lag_has_that_condition() {
+    let failover = ("fault", "[{ id = 'f', kind = 'failover', at = '5s', for = '10s' }]");
+    let conditions = |edits: &[(&str, &str)]| {
+        let run = fencepost_tests::played("double-charge", Some("fenced"), edits);
+        assert!(!run.assessment.is_unsafe);
+        [run.banner(Move::Opened).condition.is_some(), Evidence::of(&run.scenario).condition().is_some()]
+    };
+    assert_eq!(conditions(&[failover]), [true; 2]);
+    assert_eq!(conditions(&[]), [false; 2]);
+    assert_eq!(conditions(&[failover, ("lock.lag", "100ms")]), [false; 2]);
+    assert_eq!(conditions(&[failover, ("lock.wait", "1")]), [false; 2]);
 }

@@ -284,6 +284,15 @@ impl Lock {
     pub fn has_failover(&self) -> bool {
         self.kind().shape.has_leader() || self.nodes().len() == 1
     }
+    /// Returns true if grants do not wait for the replicas, and these get each one at once. Real replicas can lag.
+    pub fn has_replicas_without_lag(&self) -> bool {
+        let lacks_lag = match self {
+            Self::RedisReplicated(redis) => redis.lag.0 == Span::ZERO && redis.wait == 0,
+            Self::Felix(felix) => felix.lag.0 == Span::ZERO && felix.consistency == Consistency::Leader,
+            _ => false,
+        };
+        lacks_lag && self.nodes().len() > 1
+    }
     /// Returns the names of the servers.
     pub fn nodes(&self) -> &[String] {
         self.section().nodes()

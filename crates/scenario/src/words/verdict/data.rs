@@ -245,10 +245,25 @@ impl Assessor<'_> {
                 None => {
                     let late = self.lead(Finding::LateWrite).map_or_else(String::new, |late| late + ". ");
                     let risk = self.unchecked_store().map(|store| format!(", but {store} would accept one"));
-                    format!("{none_twice} {late}No stale write was sent{}.", risk.unwrap_or_default())
+                    let verb = if self.has_undecided_stale_write() { "accepted" } else { "sent" };
+                    format!("{none_twice} {late}No stale write was {verb}{}.", risk.unwrap_or_default())
                 }
             },
         }
+    }
+
+    /// Returns true if a write left a worker after the next grant of its lock, and no store has decided it.
+    fn has_undecided_stale_write(&self) -> bool {
+        let facts = self.activity.facts;
+        facts.sent_writes.iter().any(|write| {
+            let earlier = &facts.leases[..facts.leases.partition_point(|lease| lease.granted < write.at)];
+            let own = earlier.iter().rposition(|lease| lease.worker == write.worker);
+            own.is_some_and(|own| earlier[own + 1..].iter().any(|next| next.lock == earlier[own].lock))
+                && facts
+                    .writes
+                    .iter()
+                    .all(|decided| (decided.worker, decided.sent) != (write.worker, write.at))
+        })
     }
 
     fn refusal(&self, write: &Write, effect_words: &EffectWords<'_>) -> String {

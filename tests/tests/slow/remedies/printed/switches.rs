@@ -47,8 +47,10 @@ const EFFECTS: &[(&str, Keys)] = &[
     ),
     ("pool_mode = session", &[("lock.pooler", "session")]),
     (
-        "redis-cli CONFIG SET appendonly yes appendfsync always\n\
+        "redis-cli CONFIG SET appendfsync always\n\
+         redis-cli CONFIG SET appendonly yes\n\
          while redis-cli INFO | grep -Eq 'aof_rewrite_(in_progress|scheduled):1'; do sleep 1; done\n\
+         redis-cli INFO | grep -q aof_enabled:1 &&\n  \
          redis-cli INFO | grep -q aof_last_bgrewrite_status:ok && redis-cli CONFIG REWRITE",
         &[("lock.persistence", "always")],
     ),
