@@ -11,11 +11,12 @@ use crate::project::Project;
 use crate::setup::{conda, debian};
 
 /// Folders with packages of conda-forge, which need no administrator.
-const CONDA: [(&str, &[&str]); 14] = [
+const CONDA: [(&str, &[&str]); 15] = [
     ("tools", &["python=3.12", "nodejs=22", "openjdk=21", "moto=5.1", "flask", "flask-cors"]),
     ("aws", &["awscli"]),
     ("go", &["go=1.26"]),
     ("etcd-3.4", &["etcd=3.4.16"]),
+    ("redis-6", &["redis-server=6.2"]),
     ("redis-7", &["redis-server=7.2"]),
     ("redis-8", &["redis-server=8.8"]),
     ("valkey-9", &["valkey-server=9.1"]),

@@ -34,7 +34,7 @@ fn only_a_lock_in_a_transaction_excludes_others_behind_a_pooler() {
     let transaction = with_second_copy(&lock(TRANSACTION), "-- Release");
     for server in [&postgres, &pooler] {
         prints(&server.run(&transaction), "second copy: 3");
-        prints(&server.run(&without(&transaction, "BEGIN")), "second copy: 0");
+        stops(&server.run(&without(&transaction, "BEGIN")), "no rows");
     }
     let session = with_second_copy(&lock("kind = 'postgres-advisory'"), "-- Release");
     prints(&postgres.pgbouncer("session").run(&session), "second copy: 3");
@@ -62,6 +62,32 @@ fn a_write_needs_the_lock_of_its_transaction_and_keeps_it() {
     prints(&pooler.run("SELECT state FROM billing"), "done");
     let [_, committing] = samples("kind = 'postgres-advisory'", "kind = 'session-checked'");
     prints(&run(&committing), "second copy: 0");
+}
+
+#[test]
+fn a_store_that_commits_keeps_a_transactions_lock_only_on_a_second_connection() {
+    let postgres = Server::postgres();
+    let pooler = postgres.pgbouncer("transaction");
+    for store in [UNIQUE_KEY, "kind = 'sql'"] {
+        let [lock, store] = samples(TRANSACTION, store);
+        let run = |work: &str| {
+            prints(&pooler.run("DROP TABLE IF EXISTS billing, fences"), "DROP TABLE");
+            let holder = with_second_copy(&before(&lock, "-- A COMMIT here", work), "-- Release");
+            pooler.run(&format!("\\set item 1\n\\if :{{?store}}\n{store}\\else\n{holder}\\endif\n"))
+        };
+        stops(&run(&store), "no rows");
+        prints(&run("\\! psql -X -v store=1 -v token=5 -f script.sql"), "second copy: 3");
+        prints(&pooler.run("SELECT state FROM billing"), "done");
+    }
+}
+
+#[test]
+fn a_lost_lock_rolls_back_the_writes_of_its_transaction() {
+    let postgres = Server::postgres();
+    let [lock, store] = samples(TRANSACTION, "kind = 'session-checked'");
+    prints(&postgres.run("CREATE TABLE billing (id bigint PRIMARY KEY, state text)"), "CREATE TABLE");
+    prints(&postgres.run(&before(&lock, "-- Release", &format!("{store}\\quit"))), "INSERT 0 1");
+    prints(&postgres.run("SELECT 'rows: ' || count(*) FROM billing"), "rows: 0");
 }
 
 #[test]
@@ -121,10 +147,11 @@ fn redis_keeps_its_counter_when_persistence_is_turned_on() {
     for (change, next) in
         [(remedy.texts[0].text.as_str(), "token 35"), (only_in_file, "token 1"), ("", "token 34")]
     {
-        let redis = Server::redis();
-        // The delay stands for a large data set, which takes time to write.
-        let data = "redis-cli SET 'token:{lock:job}' 33; redis-cli SAVE; redis-cli CONFIG SET rdb-key-save-delay 500000";
-        prints(&redis.run(&format!("{data}\n{change}\n{acquire}")), "token 34");
-        prints(&redis.crashed_redis().run(&acquire), next);
+        for redis in [Server::redis(), Server::redis_6()] {
+            // The delay stands for a large data set, which takes time to write.
+            let data = "redis-cli SET 'token:{lock:job}' 33; redis-cli SAVE; redis-cli CONFIG SET rdb-key-save-delay 500000";
+            prints(&redis.run(&format!("{data}\n{change}\n{acquire}")), "token 34");
+            prints(&redis.crashed_redis().run(&acquire), next);
+        }
     }
 }

@@ -47,24 +47,28 @@ pub(super) struct Server {
 
 impl Server {
     pub(super) fn redis() -> Self {
-        Self::redis_with(&[])
+        Self::redis_with(&program("redis-server"), &[])
+    }
+
+    pub(super) fn redis_6() -> Self {
+        Self::redis_with(&crate::servers().join("redis-6/bin/redis-server").display().to_string(), &[])
     }
 
     /// Starts a cluster with one node. Its bus needs a port, although no other node uses it.
     pub(super) fn redis_cluster() -> Self {
         let bus = servers::reserve_address().unwrap().port().to_string();
-        let server = Self::redis_with(&["--cluster-enabled", "yes", "--cluster-port", &bus]);
+        let server =
+            Self::redis_with(&program("redis-server"), &["--cluster-enabled", "yes", "--cluster-port", &bus]);
         prints(&server.run("redis-cli CLUSTER ADDSLOTSRANGE 0 16383"), "OK");
         server.wait_for("redis-cli CLUSTER INFO | grep cluster_state:ok")
     }
 
-    fn redis_with(options: &[&str]) -> Self {
+    fn redis_with(path: &str, options: &[&str]) -> Self {
         let (folder, address) = (private_folder(), servers::reserve_address().unwrap());
         write_redis_client(folder.path(), address);
         let settings = format!("bind {}\nport {}\nsave \"\"\n", address.ip(), address.port());
         fs::write(folder.path().join("redis.conf"), settings).unwrap();
-        let mut server =
-            Program::new("Redis", program("redis-server"), folder.path()).args(["redis.conf"]).args(options);
+        let mut server = Program::new("Redis", path, folder.path()).args(["redis.conf"]).args(options);
         server.start().unwrap();
         Self { program: server, folder, client: shell_with_redis }.wait_for("redis-cli PING")
     }

@@ -15,10 +15,14 @@ SET LOCAL tcp_keepalives_count = 3;
 -- Acquire. No row: another transaction holds the lock.
 SELECT true AS acquired WHERE pg_try_advisory_xact_lock(hashtextextended('{{lock}}', 0)) \gset
 
--- Run this regularly during the work, which must not commit. After any error, the lock
+-- A COMMIT here frees the lock, so work that commits needs a second connection.
+-- Run this regularly during the work. After any error, or without a row, the lock
 -- is lost. There is no token: another store cannot recognize a late write.
 -- Also stop the work after 10 s without an answer: psql waits for a silent server.
-SELECT 1;
+SELECT true AS held FROM pg_locks
+WHERE locktype = 'advisory' AND granted AND pid = pg_backend_pid() AND objsubid = 1
+  AND ((classid::bigint << 32) | objid::bigint) = hashtextextended('{{lock}}', 0)
+LIMIT 1 \gset
 
 -- Release, after all of the work.
 COMMIT;

@@ -1,5 +1,7 @@
 -- Store "{{store}}" in the lock's database: writes use the lock's own transaction (psql)
 -- Run this between the acquisition and the release. Do not commit: that frees the lock.
+-- A crash or a lost lock rolls back all these writes. The next holder then repeats the
+-- whole job, and with it any call to another system.
 \set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);
 

@@ -1,6 +1,7 @@
 -- Store "{{store}}" with a fence that each transaction locks and checks (psql)
 -- The token comes from the lock: psql -v token=...
 -- Run this with psql -f. It then ends at an error, and when \gset gets no row.
+-- If the lock belongs to a transaction, use a second connection: COMMIT would free it.
 \set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS fences (store text PRIMARY KEY, token bigint NOT NULL);
 INSERT INTO fences VALUES ('{{store}}', 0) ON CONFLICT DO NOTHING;

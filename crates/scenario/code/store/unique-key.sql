@@ -1,6 +1,7 @@
 -- Store "{{store}}" with a unique key: only the first write of an item has an effect (psql)
 -- All workers must give an item the same id: psql -v item=...
 -- Run this with psql -f. It then ends at an error.
+-- If the lock belongs to a transaction, use a second connection: COMMIT would free it.
 \set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (id text PRIMARY KEY, state text NOT NULL);
 
