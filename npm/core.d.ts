@@ -449,7 +449,7 @@ export interface Counterfactual {
   verdict: Partial<Verdict>;
 }
 
-/** Outcomes for every value of a duration, in whole milliseconds. */
+/** Outcomes for every value of a duration, in whole milliseconds. A fault's start between two of them is listed if it is worse than both. */
 export interface Odds {
   /** The basis of the model, and what it leaves out. */
   evidence?: Evidence;
@@ -857,7 +857,7 @@ export interface LockCell {
   idle_link?: string | null;
   /** True if the only server is down, so that `idle_us` follows from the length of the fault. */
   waits_for_server?: boolean;
-  /** The fault that breaks the user's own lock, as a clause, if it is not the one that every row has in this column. */
+  /** The fault that breaks the lock, as a clause, if it is not the one that every row has in this column. */
   other_fault?: string | null;
   claims: Claim[];
 }

@@ -52,16 +52,18 @@ impl Outcomes {
         expect_context()
     }
 
-    /// Completes the edits that move a pause with the point that its band has at the new start.
+    /// Completes the edits that move a pause with the point and the exact instant that its band has at the new start.
     pub(crate) fn with_point(self, fault: &str, mut edits: Vec<Edit>) -> Vec<Edit> {
         if let Some(BandTask { question: BandQuestion::Values { path, after_checks_us, .. }, .. }) =
             &*self.task.read_untracked()
             && !after_checks_us.is_empty()
-            && let Some((_, start)) = edits.iter().find(|(edited, _)| edited == path)
+            && let Some((_, start)) = edits.iter_mut().find(|(edited, _)| edited == path)
         {
-            let is_after_check =
-                start.parse().is_ok_and(|Dur(start)| after_checks_us.contains(&start.as_micros()));
-            if is_after_check {
+            let step = start.parse().ok().map(|Dur(start)| start.as_micros() / kernel::STEP_MICROS);
+            if let Some(exact) =
+                after_checks_us.iter().find(|exact| Some(*exact / kernel::STEP_MICROS) == step)
+            {
+                *start = Dur::from_micros(*exact).to_string();
                 edits.push((point_of(fault), "before-send".to_owned()));
             } else if self.session.document.read_untracked().document.at(&point_of(fault)).is_some() {
                 edits.push((point_of(fault), "before-input".to_owned()));

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use document::model::Scenario;
 use document::product::Evidence;
-use document::text::{count, join_words, length, seconds};
+use document::text::{count, exact_time, join_words, length, seconds};
 use document::{FaultKey, Path};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
@@ -93,7 +93,7 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
             (outcome, _) => outcome.name(),
         }
         .to_owned();
-        columns.row([length(interval.from()), length(interval.to()), name, numbers(interval)]);
+        columns.row([exact_time(interval.from()), exact_time(interval.to()), name, numbers(interval)]);
     }
     columns.write(out);
     if intervals.len() > ROWS_MAX {
@@ -153,7 +153,7 @@ fn sentence(start: &str, has: fn(&Interval) -> bool, strip: &Strip) -> String {
 }
 
 fn range(interval: &Interval) -> String {
-    match (length(interval.from()), length(interval.to())) {
+    match (exact_time(interval.from()), exact_time(interval.to())) {
         (from, to) if from == to => from,
         (from, to) => format!("{from} to {to}"),
     }

@@ -24,6 +24,18 @@ pub fn instant(at: SimTime) -> String {
     if at == SimTime::NEVER { "never".into() } else { reading(at.display_micros()) }
 }
 
+/// Formats an instant without rounding, because a fault needs exactly this start: "12.0001 s".
+pub fn exact_instant(at: SimTime) -> String {
+    let micros = at.display_micros();
+    let digits = format!("{}.{:06}", micros / 1_000_000, micros % 1_000_000);
+    format!("{} s", digits.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Does the same as [`length`], but without rounding.
+pub fn exact_time(time: Span) -> String {
+    if time.display_micros() % 1_000 == 0 { length(time) } else { exact_instant(SimTime::ZERO + time) }
+}
+
 /// Formats a clock reading in microseconds: "−2.95 s".
 pub fn reading(micros: i64) -> String {
     format!("{} s", seconds(micros, 0))

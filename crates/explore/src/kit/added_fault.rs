@@ -64,7 +64,7 @@ pub struct HarmfulFault {
 
 impl HarmfulFault {
     pub(crate) fn of((start, length): Placed) -> Self {
-        Self { at: SimTime::ZERO + span(start), length: span(length) }
+        Self { at: SimTime::ZERO + start, length: span(length) }
     }
 
     /// Returns the changes that give these values to the fault with an id.

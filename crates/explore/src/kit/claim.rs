@@ -90,6 +90,8 @@ pub enum AddedFault {
     Failover,
     /// A delay of all messages from and to the holder, which lasts as long as each message is delayed.
     DelayedWrite,
+    /// A partition that divides the servers of the lock service and the workers into any two sides.
+    Split,
 }
 
 /// A time, or the drift of a clock.

@@ -9,18 +9,18 @@
 use std::sync::Arc;
 
 use document::skip_invalid;
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::{Trial, Unsettled};
 
-use super::catalogue::ends_between_actions;
+use super::catalogue::{OwnFault, ends_between_actions};
 use super::runner::{Runner, Sought, Step, Work};
 use super::timed_fault::{TimedFault, span, steps};
 use super::trial::with_step;
-use crate::kit::strip::{Strip, StripSearch};
+use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::vary::Vary;
 
-/// Start and length of a fault, in steps.
-pub(crate) type Placed = (u64, u64);
+/// Start of a fault, and its length in steps.
+pub(crate) type Placed = (Span, u64);
 
 /// Number of failing lengths after which the next one is shorter by more than one step.
 const SMALL_DECREASES: u32 = 30;
@@ -30,6 +30,8 @@ const SHORTER_LENGTHS: u64 = 5;
 const SWEEPS: usize = 4;
 /// Number of simulations for each of these lengths and starts, and for each length of a search that is not thorough.
 const SAMPLE: Work = Work::runs(60);
+/// Number of writes at which a pause before a send starts first.
+const FIRST_WRITES: usize = 10;
 
 /// Findings of a [`LengthSearch`].
 #[derive(Clone, Default, Debug)]
@@ -48,13 +50,27 @@ impl Lengths {
     }
 }
 
+/// Returns [`LengthSearch::first`] for a fault of the document. A sample of starts would miss the pause that holds back a write.
+pub(crate) fn first_starts(runner: &mut Runner, fault: &TimedFault) -> Step<Vec<Span>> {
+    if !fault.is_before_send() {
+        return Ok(Vec::new());
+    }
+    let starts = runner.ask(&|| {
+        let own = OwnFault::of(&fault.document, &fault.id)?;
+        let mut starts = own.before_writes();
+        starts.drain(..starts.len().saturating_sub(FIRST_WRITES));
+        Some((starts, Work::of_run(own.steps())))
+    })?;
+    Ok(starts.unwrap_or_default())
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct LengthSearch<'a> {
     pub(crate) fault: &'a TimedFault,
     pub(crate) fails: Sought,
     pub(crate) is_thorough: bool,
     /// Starts to try before the others.
-    pub(crate) first: &'a [u64],
+    pub(crate) first: &'a [Span],
 }
 
 impl LengthSearch<'_> {
@@ -93,16 +109,17 @@ impl LengthSearch<'_> {
     /// Tries the next start and the previous one, because the shortest failing length often changes with the start. Of
     /// all starts with the same decisions, returns the farthest.
     fn neighbor(&self, runner: &mut Runner, (start, length): Placed) -> Step<Option<Placed>> {
-        let (fault, earlier) = (self.fault, start.saturating_sub(1));
-        for (next, limits) in [(start + 1, (start + 1, fault.duration)), (earlier, (0, earlier))] {
+        let (fault, later) = (self.fault, steps(start) + 1);
+        let earlier = steps(start.saturating_sub(Span::from_micros(1)));
+        for (next, limits) in [(later, (later, fault.duration)), (earlier, (0, earlier))] {
             if length > 0
-                && next != start
+                && span(next) != start
                 && next <= fault.duration
                 && let Some(runs) =
                     runner.sample(&|| skip_invalid(fault.with_length(length)), &fault.at(), next, limits)?
                 && (self.fails)(&runs)
             {
-                return Ok(Some((if next > start { runs.steps.1 } else { runs.steps.0 }, length)));
+                return Ok(Some((if next == later { runs.to() } else { runs.from() }, length)));
             }
         }
         Ok(None)
@@ -121,12 +138,12 @@ impl LengthSearch<'_> {
     }
 
     /// Returns the last value of the first failing range.
-    pub(crate) fn failing(&self, strip: &Strip) -> Option<u64> {
-        strip.intervals().iter().find(|runs| (self.fails)(runs)).map(|runs| runs.steps.1)
+    pub(crate) fn failing(&self, strip: &Strip) -> Option<Span> {
+        strip.intervals().iter().find(|runs| (self.fails)(runs)).map(Interval::to)
     }
 
     /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover.
-    pub(crate) fn sweep(&self, runner: &mut Runner, start: u64, longest: u64) -> Step<Option<Placed>> {
+    pub(crate) fn sweep(&self, runner: &mut Runner, start: Span, longest: u64) -> Step<Option<Placed>> {
         self.sweep_within(runner, (start, longest), SAMPLE)
     }
 
@@ -142,9 +159,9 @@ impl LengthSearch<'_> {
             let scenario =
                 skip_invalid(with_step(&document()?, &self.fault.span(), longest))?.scenario().ok()?;
             let (judged, facts) = Trial::new(&scenario).settle_with_facts();
-            let from = SimTime::ZERO + span(start);
+            let from = SimTime::ZERO + start;
             let ends = ends_between_actions(&facts, from, from + span(longest));
-            let lengths: Vec<u64> = ends.into_iter().map(|end| steps(end.since(from))).collect();
+            let lengths: Vec<Span> = ends.into_iter().map(|end| span(steps(end.since(from)))).collect();
             Some((lengths, Work::of_run(judged.steps)))
         })?;
         let lengths = Vary { path: self.fault.span().into(), from: span(1), to: span(longest) };
@@ -153,7 +170,7 @@ impl LengthSearch<'_> {
             Some(search.beginning_with(first.clone()?).seeking_rejections())
         };
         let strip = runner.within(most, |runner| runner.strip(&search, self.fails))?;
-        Ok(strip.and_then(|strip| Some((start, self.failing(&strip)?))))
+        Ok(strip.and_then(|strip| Some((start, steps(self.failing(&strip)?)))))
     }
 
     /// Examines lengths up to `longest`. Returns the first failing fault.

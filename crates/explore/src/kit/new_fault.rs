@@ -12,6 +12,10 @@ pub(crate) enum Form {
     Pause,
     /// A pause between the last check of the lease and the write.
     PauseBeforeSend,
+    /// A suspension of a host that a worker shares with a server of the lock service.
+    SharedHostSuspension,
+    /// A silent partition between [`NewFault::on`] and [`NewFault::other_side`], which both have servers.
+    Split,
     /// A silent partition, with the other end of the links.
     Partition(&'static str),
     /// A partition from the lock service in which connections are refused.
@@ -37,7 +41,8 @@ impl Form {
     pub(crate) const fn kind(self) -> FaultKind {
         match self {
             Self::Pause | Self::PauseBeforeSend => FaultKind::Pause,
-            Self::Partition(_) | Self::Refusal => FaultKind::Partition,
+            Self::SharedHostSuspension => FaultKind::Suspend,
+            Self::Partition(_) | Self::Split | Self::Refusal => FaultKind::Partition,
             Self::Delay(..) => FaultKind::Delay,
             Self::Crash | Self::HostFailure => FaultKind::Crash,
             Self::Failover => FaultKind::Failover,
@@ -47,11 +52,30 @@ impl Form {
         }
     }
 
+    /// Returns true if a search for faults of this kind includes the form. One for pauses also stops a holder's server with it.
+    pub(crate) fn counts_as(self, kind: FaultKind) -> bool {
+        self.kind() == kind || (self, kind) == (Self::SharedHostSuspension, FaultKind::Pause)
+    }
+
+    pub(crate) fn is_among(self, kinds: &[FaultKind]) -> bool {
+        kinds.iter().any(|kind| self.counts_as(*kind))
+    }
+
+    /// Returns true if the fault hits a worker together with a server.
+    pub(crate) const fn is_joint(self) -> bool {
+        matches!(self, Self::Split | Self::SharedHostSuspension)
+    }
+
     /// Writes the keys that only this form has to the fault with this id.
     pub(crate) fn set(self, document: &mut Document, id: &str) -> Result<(), EditError> {
         let mut set = |key, value: &str| document.edit(&Path::fault(id, key), value);
         match self {
-            Self::Pause | Self::Crash | Self::Failover | Self::Other(_) => Ok(()),
+            Self::Pause
+            | Self::SharedHostSuspension
+            | Self::Split
+            | Self::Crash
+            | Self::Failover
+            | Self::Other(_) => Ok(()),
             Self::PauseBeforeSend => set(FaultKey::POINT, "before-send"),
             Self::Partition(to) => set(FaultKey::TO, to),
             Self::Refusal => set(FaultKey::TO, "lock").and_then(|()| set(FaultKey::MODE, "refused")),
@@ -69,8 +93,10 @@ impl Form {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct NewFault {
     pub(crate) form: Form,
-    /// Names or roles, as in a document. Each gets a fault of its own.
+    /// Names or roles, as in a document. Each gets a fault of its own, except in a split.
     pub(crate) on: Vec<String>,
+    /// Empty unless the form is [`Form::Split`].
+    pub(crate) other_side: Vec<String>,
     /// `None` for a fault that never ends, or that happens at an instant.
     pub(crate) length: Option<Span>,
 }
@@ -78,7 +104,7 @@ pub(crate) struct NewFault {
 impl NewFault {
     pub(crate) fn new(form: Form, on: &str, length: Option<Span>) -> Self {
         let length = if form.kind().is_instant() { None } else { length };
-        Self { form, on: vec![on.to_owned()], length }
+        Self { form, on: vec![on.to_owned()], other_side: Vec::new(), length }
     }
 
     /// Returns the jump of a clock, the delay of a message, or else the length.
@@ -101,6 +127,13 @@ impl NewFault {
     /// Adds the fault to a document. Returns the id for the last target.
     pub(crate) fn add_to(&self, document: &mut Document, at: Span) -> Result<String, Problem> {
         let (kind, mut id) = (self.form.kind(), String::new());
+        if let (Form::Split, Some(first)) = (self.form, self.on.first()) {
+            id = document.add_fault(kind, first, Dur(at), Dur(self.length.unwrap_or_default()))?;
+            for (key, side) in [(FaultKey::FROM, &self.on), (FaultKey::TO, &self.other_side)] {
+                document.set_value(&Path::fault(&id, key), Value::Array(side.iter().map(text).collect()))?;
+            }
+            return Ok(id);
+        }
         for on in &self.on {
             id = document.add_fault(kind, on, Dur(at), Dur(self.length.unwrap_or_default()))?;
             self.form.set(document, &id).map_err(EditError::into_problem)?;

@@ -5,6 +5,8 @@
 //! write, it also ends the fault between the actions of the successor, because some stores fail only if the write arrives
 //! during the takeover.
 
+use kernel::Span;
+
 use super::catalogue::Entry;
 use super::least_length::{LengthSearch, Placed};
 use super::runner::{Runner, Step, Work};
@@ -77,7 +79,9 @@ impl Probe {
         let Some(strip) = search.starts(runner, length, Work::runs(depth.starts))? else { return Ok(None) };
         let all_settled = strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
         let mut failing = search.failing(&strip).map(|start| (start, length));
-        for start in strip.with_stale_writes(SWEEPS).into_iter().chain(self.varies_delay.then_some(0)) {
+        for start in
+            strip.with_stale_writes(SWEEPS).into_iter().chain(self.varies_delay.then_some(Span::ZERO))
+        {
             if failing.is_none() {
                 failing = search.sweep_within(runner, (start, length), Work::runs(depth.lengths))?;
             }

@@ -33,17 +33,17 @@ pub(crate) struct Survey {
     loses_lock: bool,
 }
 
-/// A fault with its start in steps, and its settled run.
+/// A fault with its start, and its settled run.
 #[derive(Clone, Debug)]
 pub(crate) struct Hit {
     pub(crate) fault: NewFault,
     pub(crate) role: Role,
-    pub(crate) at: u64,
+    pub(crate) at: Span,
     pub(crate) judged: Judged,
 }
 
 impl Hit {
-    pub(crate) fn of(entry: &Entry, at: u64, judged: Judged) -> Self {
+    pub(crate) fn of(entry: &Entry, at: Span, judged: Judged) -> Self {
         Self { fault: entry.fault.clone(), role: entry.role, at, judged }
     }
 }
@@ -85,9 +85,9 @@ impl Survey {
     }
 
     /// Returns the run in which a fault has this start and size, if it is unsafe.
-    pub(crate) fn hit(&self, runner: &mut Runner, entry: &Entry, at: u64, size: Span) -> Step<Option<Hit>> {
+    pub(crate) fn hit(&self, runner: &mut Runner, entry: &Entry, at: Span, size: Span) -> Step<Option<Hit>> {
         let fault = entry.fault.resized(size);
-        let judged = runner.settle(&|| fault.alone_in(&self.calm, span(at))?.0.scenario().ok())?;
+        let judged = runner.settle(&|| fault.alone_in(&self.calm, at)?.0.scenario().ok())?;
         Ok(judged.filter(|run| run.assessment.is_unsafe).map(|judged| Hit {
             fault,
             role: entry.role,
@@ -139,11 +139,13 @@ impl Survey {
 
     /// Returns the run with the shortest length at which a fault loses a grant, if it is unsafe. A longer fault can keep
     /// the next worker away until the holder has finished.
-    fn shortest_loss(&self, runner: &mut Runner, entry: &Entry, at: u64) -> Step<Option<Hit>> {
-        let (Form::Pause | Form::Partition(_), Some(length)) = (entry.fault.form, entry.fault.length) else {
+    fn shortest_loss(&self, runner: &mut Runner, entry: &Entry, at: Span) -> Step<Option<Hit>> {
+        let (Form::Pause | Form::Partition(_) | Form::Split, Some(length)) =
+            (entry.fault.form, entry.fault.length)
+        else {
             return Ok(None);
         };
-        let Some((document, id)) = entry.fault.alone_in(&self.calm, span(at)) else { return Ok(None) };
+        let Some((document, id)) = entry.fault.alone_in(&self.calm, at) else { return Ok(None) };
         let path = Path::fault(&id, FaultKey::FOR);
         let least = runner
             .shortest(&|| Some(document.clone()), &path, steps(length), |runs| runs.most.lost_acks > 0)?;
@@ -155,7 +157,7 @@ impl Survey {
         if hit.judged.verdict.duplicates == 0 {
             return Ok(false);
         }
-        let scenario = || hit.fault.alone_in(&self.calm, span(hit.at))?.0.scenario().ok();
+        let scenario = || hit.fault.alone_in(&self.calm, hit.at)?.0.scenario().ok();
         Ok(Sought::AnyViolation
             .ask(runner, &scenario)?
             .is_some_and(|violation| violation < Violation::Unsafe))
@@ -179,7 +181,7 @@ impl Survey {
 
     /// Returns `None` for a worker that never acts.
     pub(crate) fn probe(&self, entry: Entry) -> Option<Probe> {
-        let (last, longest) = (*entry.starts.actions.iter().max()?, self.lengths.longest);
+        let (last, longest) = (steps(*entry.starts.actions.iter().max()?), self.lengths.longest);
         let is_delay = matches!(entry.fault.form, Form::Delay(..));
         let length = if is_delay { longest.min(DELAY_MAX) } else { longest };
         let (mut added, id) = entry.fault.resized(length).alone_in(&self.calm, Span::ZERO)?;

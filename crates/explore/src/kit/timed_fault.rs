@@ -5,7 +5,7 @@ use document::{Document, EditError, FaultKey, Owner, Path, Problems, Value};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Judged, Trial};
 
-use crate::kit::trial::with_step;
+use crate::kit::trial::{with_step, with_time};
 use crate::kit::vary::Vary;
 
 /// A fault with a start and a length, and the document in which it is enabled.
@@ -66,6 +66,10 @@ impl TimedFault {
         Path::fault(&self.id, self.key)
     }
 
+    pub(crate) fn is_before_send(&self) -> bool {
+        self.document.get(&Path::fault(&self.id, FaultKey::POINT)).is_some_and(|point| point == "before-send")
+    }
+
     /// Returns all starts.
     pub(crate) fn starts(&self) -> Vary {
         Vary { path: self.at().into(), from: Span::ZERO, to: span(self.duration) }
@@ -77,8 +81,8 @@ impl TimedFault {
     }
 
     /// Returns the document with another start.
-    pub(crate) fn with_start(&self, steps: u64) -> Result<Document, EditError> {
-        with_step(&self.document, &self.at(), steps)
+    pub(crate) fn with_start(&self, start: Span) -> Result<Document, EditError> {
+        with_time(&self.document, &self.at(), start)
     }
 
     /// Returns the settled run without the fault.
@@ -97,4 +101,9 @@ pub(crate) const fn span(steps: u64) -> Span {
 /// Returns the number of whole steps in a duration.
 pub(crate) fn steps(span: Span) -> u64 {
     span.as_micros() / STEP_MICROS
+}
+
+/// Returns false for a time between two steps.
+pub(crate) fn is_whole(time: Span) -> bool {
+    time.as_micros().is_multiple_of(STEP_MICROS)
 }

@@ -6,7 +6,7 @@ use kernel::{Span, observe};
 use scenario::{Judged, Trial};
 
 use super::cover::{Steps, within};
-use super::timed_fault::span;
+use super::timed_fault::{span, steps};
 use crate::kit::outcome::Outcome;
 use crate::kit::strip::Interval;
 
@@ -31,7 +31,20 @@ pub(crate) fn scenario_with(document: &Document, changes: &[ValueChange]) -> Opt
 
 /// Returns a document with a duration set to a number of steps.
 pub(crate) fn with_step(document: &Document, path: &str, step: u64) -> Result<Document, EditError> {
-    document.edited(&[change(path, span(step))])
+    with_time(document, path, span(step))
+}
+
+pub(crate) fn with_time(document: &Document, path: &str, time: Span) -> Result<Document, EditError> {
+    document.edited(&[change(path, time)])
+}
+
+/// Runs the document with a start between two steps, which stands for no other one. Also returns the number of simulation steps.
+pub(crate) fn sample_between_steps(document: &Document, path: &str, start: Span) -> (Interval, u64) {
+    let step = steps(start);
+    let (interval, cost) = observed(step, (step, step), || {
+        Some(Trial::new(&scenario_with(document, &[change(path, start)])?).settle())
+    });
+    (interval.only_at(start), cost)
 }
 
 /// Runs the document with the duration at `path` set to a number of steps. Returns the range of steps within `limits` in
@@ -59,5 +72,16 @@ pub(crate) fn observed(
     let least = judged.verdict.map_times(|time| region.extremes(time).0);
     let most = judged.verdict.map_times(|time| region.extremes(time).1);
     let (outcome, assessment) = (Outcome::of_settled(&judged), Some(judged.assessment));
-    (Interval { steps, outcome, proven: outcome != Outcome::Unknown, least, most, assessment }, judged.steps)
+    (
+        Interval {
+            steps,
+            offsets: (0, 0),
+            outcome,
+            proven: outcome != Outcome::Unknown,
+            least,
+            most,
+            assessment,
+        },
+        judged.steps,
+    )
 }

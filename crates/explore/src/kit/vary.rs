@@ -41,8 +41,9 @@ impl Vary {
         let count = count.min(steps);
         let start = |part: u64| first + steps * part / count;
         let at = |step: u64| Span::from_micros(step * STEP_MICROS);
-        let part =
-            |part| Self { path: self.path.clone(), from: at(start(part)), to: at(start(part + 1) - 1) };
+        // A fault can also start between the last step of one part and the first of the next.
+        let end = |part: u64| Span::from_micros(start(part + 1) * STEP_MICROS - 1).min(at(last));
+        let part = |part| Self { path: self.path.clone(), from: at(start(part)), to: end(part) };
         (0..count).map(part).collect()
     }
 

@@ -15,13 +15,13 @@ use std::sync::Arc;
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
 use document::{Document, FaultKey, Owner, Path, Problems, ValueChange};
-use kernel::Span;
+use kernel::{STEP_MICROS, Span};
 use scenario::{Data, Unsettled};
 use serde_json::json;
 
 use crate::kit::added_fault::{HarmfulFault, without_repeats};
 use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
-use crate::kit::least_length::{LengthSearch, Lengths, Placed};
+use crate::kit::least_length::{LengthSearch, Lengths, first_starts};
 use crate::kit::outcome::{Failure, Outcome, violates_safety};
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::{STEPS_MAX, Search};
@@ -161,7 +161,8 @@ impl LongestSafeSearch {
         };
         let other = at_other_point(&fault);
         let body = move |runner: &mut Runner, (found, point): &mut (Lengths, Option<OtherPoint>)| {
-            search(&fault).run(runner, longest, found)?;
+            let first = first_starts(runner, &fault)?;
+            search(&fault, &first).run(runner, longest, found)?;
             other.as_ref().map_or(Ok(()), |other| other.examine(runner, found, point))
         };
         Ok(Self { empty, task: Task::new(Work::steps(STEPS_MAX), Default::default(), Arc::new(body)) })
@@ -200,20 +201,28 @@ impl LongestSafeSearch {
         // The bits keep the share exact.
         let passing: Vec<_> = passing.iter().map(|(length, proven)| (*length, proven.to_bits())).collect();
         let point = point.map(|point| [point.is_before_send, point.sets_limit, point.repeats_write]);
+        // A start between two steps has its further microseconds as a third number.
+        let failing = failing.map(|(start, length)| [steps(start), length, start.as_micros() % STEP_MICROS]);
         json!((self.task.runner.spent.runs, failing, passing, unsettled.map(|why| why as usize), point))
     }
 
     /// Ends the search with the result that [`LongestSafeSearch::save`] returned for the same search.
     /// Returns `None` if the result is invalid.
     pub(crate) fn restore(&mut self, result: &serde_json::Value) -> Option<()> {
-        type Saved = (u32, Option<Placed>, Vec<(u64, u64)>, Option<usize>, Option<[bool; 3]>);
+        type Saved = (u32, Option<Vec<u64>>, Vec<(u64, u64)>, Option<usize>, Option<[bool; 3]>);
         let (runs, failing, passing, unsettled, point): Saved =
             serde_json::from_value(result.clone()).ok()?;
         let passing: Vec<_> =
             passing.into_iter().map(|(length, proven)| (length, f64::from_bits(proven))).collect();
         let most = steps(DURATION_MAX);
-        let fits = failing.is_none_or(|(start, length)| start.max(length) <= most)
-            && passing.iter().all(|(length, proven)| *length <= most && (0.0..=1.0).contains(proven));
+        let failing = match failing.as_deref() {
+            None => None,
+            Some(numbers @ [start, length, offset @ ..]) if numbers.iter().all(|number| *number <= most) => {
+                Some((span(*start) + Span::from_micros(offset.first().copied().unwrap_or(0)), *length))
+            }
+            Some(_) => return None,
+        };
+        let fits = passing.iter().all(|(length, proven)| *length <= most && (0.0..=1.0).contains(proven));
         let unsettled = unsettled.map_or(Some(None), |why| Unsettled::ALL.get(why).copied().map(Some))?;
         let point = point.map(|[is_before_send, sets_limit, repeats_write]| OtherPoint {
             is_before_send,
@@ -227,8 +236,8 @@ impl LongestSafeSearch {
     }
 }
 
-fn search(fault: &TimedFault) -> LengthSearch<'_> {
-    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true, first: &[] }
+fn search<'a>(fault: &'a TimedFault, first: &'a [Span]) -> LengthSearch<'a> {
+    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true, first }
 }
 
 /// Number of simulations where no proof is sought.
@@ -244,8 +253,7 @@ struct MovedPause {
 
 fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
     let scenario = fault.document.scenario().ok().filter(|_| fault.kind == FaultKind::Pause)?;
-    let is_before_send =
-        fault.document.get(&Path::fault(&fault.id, FaultKey::POINT)).is_none_or(|own| own != "before-send");
+    let is_before_send = !fault.is_before_send();
     let point = OtherPoint { is_before_send, sets_limit: false, repeats_write: true };
     let moved =
         TimedFault { document: changed(&fault.document, &[point.change(&fault.id)])?, ..fault.clone() };
@@ -257,7 +265,8 @@ fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
 impl MovedPause {
     /// Lowers the limit if this point has a lower one. Sets `point` as soon as `found` holds for it.
     fn examine(&self, runner: &mut Runner, found: &mut Lengths, point: &mut Option<OtherPoint>) -> Step<()> {
-        let (Some((longest, proven)), patient) = (found.longest(), search(&self.patient)) else {
+        let first = &first_starts(runner, &self.patient)?;
+        let (Some((longest, proven)), patient) = (found.longest(), search(&self.patient, first)) else {
             return Ok(());
         };
         let most = if proven < 1.0 { SAMPLE } else { Work::runs(u64::MAX) };
@@ -274,7 +283,7 @@ impl MovedPause {
             found.passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
         }
         if let Some((longest, _)) = found.longest() {
-            let strip = search(&self.fault).starts(runner, longest, SAMPLE)?;
+            let strip = search(&self.fault, first).starts(runner, longest, SAMPLE)?;
             point.repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
         }
         Ok(())

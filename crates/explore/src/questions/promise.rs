@@ -3,15 +3,14 @@
 use document::model::Expect;
 use document::text::{join_words, length};
 use document::{Dur, DurRange, ValueChange};
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::check::Case;
 use scenario::expect::{Outcome as Checked, check_assessment, check_verdict};
 use scenario::{Assessment, Availability, Data, Judged, Trial, Verdict};
 
 use crate::kit::snapshots;
 use crate::kit::strip::{Interval, StripSearch};
-use crate::kit::timed_fault::span;
-use crate::kit::trial::with_step;
+use crate::kit::trial::with_time;
 use crate::kit::vary::Vary;
 use crate::questions::tolerances::check_tolerances;
 
@@ -102,9 +101,8 @@ fn counterexample(
     interval: &Interval,
     expected: &Expect,
 ) -> (String, Option<ValueChange>) {
-    let (first, last) = interval.steps;
-    let contradicts = |step: u64| {
-        let (got, longer) = match with_step(&case.document, path, step)
+    let contradicts = |value: Span| {
+        let (got, longer) = match with_time(&case.document, path, value)
             .map_err(document::Problems::from)
             .and_then(|document| document.scenario())
         {
@@ -118,7 +116,7 @@ fn counterexample(
             }
             Err(problems) => (problems.to_string(), None),
         };
-        let value = Dur(span(step)).to_string();
+        let value = Dur(value).to_string();
         let longer = longer
             .map_or_else(String::new, |end| format!(" and duration = {}", Dur(end.since(SimTime::ZERO))));
         (!got.is_empty()).then(|| {
@@ -128,5 +126,5 @@ fn counterexample(
             )
         })
     };
-    [first.midpoint(last), first, last].into_iter().find_map(contradicts).unwrap_or_default()
+    [interval.middle(), interval.from(), interval.to()].into_iter().find_map(contradicts).unwrap_or_default()
 }

@@ -28,6 +28,7 @@ impl AddedFault {
             Self::StorePause => "store-pause",
             Self::Failover => "failover",
             Self::DelayedWrite => "delayed-write",
+            Self::Split => "split",
         }
     }
 }

@@ -3,10 +3,12 @@
 use std::fmt;
 
 use document::model::FaultKind;
-use document::text::{instant, length, rounded_length};
+use document::text::{exact_instant, length, rounded_length};
+use kernel::SimTime;
 use scenario::Headline;
 
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
+use crate::kit::timed_fault::is_whole;
 use crate::questions::longest_safe::LongestSafe;
 use crate::questions::safety::Safety;
 use crate::questions::safety_example::SafetyExample;
@@ -40,7 +42,7 @@ impl fmt::Display for LongestSafe {
                     f,
                     "Not safe for {faults} of {}: one at {} violates safety.",
                     length(span),
-                    instant(at)
+                    exact_instant(at)
                 )
             }
             (None, None, Some(why)) => {
@@ -65,8 +67,12 @@ impl Safety {
                 rounded_length(*longest)
             ),
             Self::Exposed { kind, worker, fault } => {
-                let [length, at] =
-                    [fault.length.display_micros(), fault.at.display_micros()].map(document::text::time);
+                let length = document::text::time(fault.length.display_micros());
+                let at = if is_whole(fault.at.since(SimTime::ZERO)) {
+                    document::text::time(fault.at.display_micros())
+                } else {
+                    exact_instant(fault.at)
+                };
                 let fault = match kind {
                     HolderFault::Pause => format!("A pause of {length}"),
                     HolderFault::PauseBeforeSend => {

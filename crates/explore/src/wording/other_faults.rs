@@ -2,7 +2,7 @@
 
 use document::fault_text::FaultDetails;
 use document::model::{At, Fault, FaultKind};
-use document::text::{count, join_words, length, rounded_length};
+use document::text::{count, exact_time, join_words, length, rounded_length};
 use kernel::Span;
 
 use super::counterexample::runs;
@@ -25,7 +25,9 @@ impl OtherFaultSearch {
         if let Some(found) = self.found() {
             return if self.is_repeated_write { "A retry writes twice".to_owned() } else { found.summary() };
         }
-        let summary = if self.has_found_none() {
+        let summary = if self.has_found_none() && self.scenario.lock.has_replicas_without_lag() {
+            "None found if no replica lags"
+        } else if self.has_found_none() {
             "None found"
         } else if self.is_over() {
             "Could not be decided"
@@ -91,10 +93,14 @@ fn singles_text(
 
 impl BreakingRun {
     fn summary(&self) -> String {
-        let kind = |fault: &Fault| fault.kind().text().title.to_ascii_lowercase();
+        let kind = |fault: &Fault| match fault.kind() {
+            // Its title is a verb.
+            FaultKind::Suspend => "suspension".to_owned(),
+            kind => kind.text().title.to_ascii_lowercase(),
+        };
         let subject = match &self.difference {
             Difference::OnlyFault(fault) => format!("A {}{}", kind(fault), size(fault)),
-            Difference::Start(_, at) => format!("A start at {}", length(*at)),
+            Difference::Start(_, at) => format!("A start at {}", exact_time(*at)),
             Difference::NoFault => return "It breaks even without a fault".to_owned(),
             Difference::Duration => "A longer run".to_owned(),
         };
@@ -107,7 +113,7 @@ impl BreakingRun {
             Difference::OnlyFault(fault) => {
                 format!("With {}{}{} as the only fault", noun(fault), size(fault), start(fault))
             }
-            Difference::Start(fault, at) => format!("With {} at {}", noun(fault), length(*at)),
+            Difference::Start(fault, at) => format!("With {} at {}", noun(fault), exact_time(*at)),
             Difference::NoFault => "Without any fault".to_owned(),
             Difference::Duration => "If it goes on for longer".to_owned(),
         };
@@ -118,7 +124,7 @@ impl BreakingRun {
 
 fn start(fault: &Fault) -> String {
     match fault.at() {
-        At::Instant(at) => format!(" at {}", length(at.0)),
+        At::Instant(at) => format!(" at {}", exact_time(at.0)),
         At::After(_) => String::new(),
     }
 }
@@ -127,7 +133,7 @@ fn start(fault: &Fault) -> String {
 fn size(fault: &Fault) -> String {
     let size = match fault {
         Fault::ClockJump(jump) => Some(Span::from_micros(jump.by.0.unsigned_abs())),
-        Fault::Pause(_) | Fault::Partition(_) => fault.span().map(Span::from),
+        Fault::Pause(_) | Fault::Suspend(_) | Fault::Partition(_) => fault.span().map(Span::from),
         _ => None,
     };
     size.map_or_else(String::new, |size| format!(" of {}", length(size)))

@@ -94,10 +94,11 @@ fn links_end_with_work_that_outlasts_the_scenario() {
 #[test]
 fn without_a_fence_each_lock_has_its_known_weaknesses() {
     for (lock, faults) in [
-        ("redis-replicated", &["pause", "delayed-write", "clock-jump", "server-failure"][..]),
+        ("redis-replicated", &["pause", "delayed-write", "partition", "clock-jump", "server-failure"][..]),
         ("redlock", &["pause", "delayed-write", "clock-jump"]),
         ("etcd", &["pause", "delayed-write"]),
-        ("zookeeper", &["pause", "delayed-write"]),
+        // A follower that is cut off with the holder answers its pings while the leader expires the session.
+        ("zookeeper", &["pause", "delayed-write", "partition"]),
         ("postgres-row", &["pause", "delayed-write", "clock-jump"]),
         ("kubernetes", &["pause", "delayed-write"]),
         (
@@ -119,7 +120,7 @@ fn a_fence_helps_the_locks_whose_tokens_last() {
     for lock in ["etcd", "zookeeper", "postgres-row", "kubernetes"] {
         assert!(cells(&FENCED).all(|(of, cell)| of != lock || cell.data == Data::Intact), "{lock}");
     }
-    assert_eq!(unsafe_under(&FENCED, "redis-replicated"), ["server-failure"]);
+    assert_eq!(unsafe_under(&FENCED, "redis-replicated"), ["partition", "server-failure"]);
     let needy = FENCED.0.rows.iter().filter(|row| row.needs().is_some());
     assert_eq!(needy.map(|row| &row.lock).collect::<Vec<_>>(), ["redis-replicated", "redlock", "none"]);
     assert_eq!(FENCED.0.rows[0].document.get("lock.token").as_deref(), Some("counter"));
@@ -187,6 +188,14 @@ fn no_other_start_is_worse_than_the_cell() {
             let run = Trial::new(&moved.scenario().unwrap()).judge();
             let name = format!("{lock}, {} at {at}", cell.fault.name());
             assert!(run.assessment.data <= cell.data, "{name}");
+            // The idle time is that of the column's own fault.
+            let run = if cell.other_fault().is_some() {
+                moved.set(&format!("fault.{}.from", faults[0].id()), "A").unwrap();
+                moved.set(&format!("fault.{}.to", faults[0].id()), "lock").unwrap();
+                Trial::new(&moved.scenario().unwrap()).judge()
+            } else {
+                run
+            };
             assert!(run.assessment.availability <= cell.availability, "{name}");
             assert!(run.longest_idle <= cell.idle, "{name}: {}", Dur(run.longest_idle));
         }
@@ -203,6 +212,11 @@ fn the_faults_have_one_size_and_outlast_the_lease() {
         for fault in &run.scenario.fault {
             match fault {
                 Fault::ClockJump(jump) => assert_eq!(jump.by.0.unsigned_abs(), setup.fault.as_micros()),
+                _ if cell.other_fault().is_some() => {
+                    // A split also outlasts the failover.
+                    let failover = Span::from_secs(if lock == "zookeeper" { 2 } else { 9 });
+                    assert_eq!(fault.span(), Some(Dur(setup.fault + failover)), "{lock}");
+                }
                 _ if cell.fault == LockFault::Crash => assert_eq!(fault.span(), None),
                 _ if cell.fault == LockFault::Restart => {
                     assert_eq!(fault.span(), Some(Dur(Span::from_millis(100))));
@@ -448,14 +462,14 @@ fn the_conclusion_follows_from_the_cells() {
     let conclusion = |(table, cells): &Table| table.report(cells).conclusion();
     assert_eq!(
         conclusion(&UNFENCED),
-        "A pause or a delayed write damages the data with every lock here. etcd, ZooKeeper and Kubernetes stay safe \
-         under the other faults; Redis + replica, Redlock and PostgreSQL row do not. No lock is enough by itself: check \
+        "A pause or a delayed write damages the data with every lock here. etcd and Kubernetes stay safe under the other \
+         faults; Redis + replica, Redlock, ZooKeeper and PostgreSQL row do not. No lock is enough by itself: check \
          versions at data."
     );
     assert_eq!(
         conclusion(&FENCED),
         "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried. Redis + replica is not safe \
-         under the failure of one server; Redlock cannot do this job. Among the safe ones, choose by the time in which \
+         under a partition or the failure of one server; Redlock cannot do this job. Among the safe ones, choose by the time in which \
          nobody works."
     );
 }

@@ -2,6 +2,7 @@
 
 mod agreement;
 mod bands;
+mod blind_spots;
 mod designs;
 mod lock_table;
 mod odds;

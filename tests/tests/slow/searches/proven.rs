@@ -197,9 +197,9 @@ fn check_value(
     rng: &mut Rng,
 ) -> Result<(), String> {
     let interval = pick(rng, intervals);
-    let step = interval.from().as_micros() / 1_000 + rng.below(interval.count());
+    let value = interval.from() + Span::from_millis(rng.below(interval.count()));
     let mut document = document.clone();
-    let value = Dur(Span::from_millis(step)).to_string();
+    let value = Dur(value).to_string();
     document.set(&vary.path, &value).map_err(|problem| problem.to_string())?;
     let Ok(scenario) = document.scenario() else {
         let is_invalid = interval.outcome == Outcome::Invalid;

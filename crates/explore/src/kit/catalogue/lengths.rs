@@ -1,5 +1,6 @@
 //! Takes the lengths of faults from the durations that a scenario states.
 
+use document::Dur;
 use document::limits::HORIZON_MAX;
 use document::model::{Client, Lock, Scenario, Takeover, Timestamps, Wait, Worker};
 use kernel::Span;
@@ -70,6 +71,11 @@ impl Lengths {
         (takeover + lease + RESERVE).rounded_up_to(Span::from_secs(1)).min(HORIZON_MAX.scaled(1, 2))
     }
 
+    /// Returns a length in which the servers also replace their leader before the takeover.
+    pub(crate) fn with_failover(long: Span, lock: &Lock) -> Span {
+        (long + succession(lock)).rounded_up_to(Span::from_secs(1)).min(HORIZON_MAX.scaled(1, 2))
+    }
+
     /// Returns the lengths that every kind of fault has, `long` first. One of them ends within the lease and the scenario.
     pub(crate) fn all(&self) -> Vec<Span> {
         let short = self.lease.scaled(1, 4);
@@ -82,6 +88,29 @@ impl Lengths {
         }
         all
     }
+}
+
+/// Returns a time within which another server replaces a crashed leader; zero for a single server.
+pub(crate) fn succession(lock: &Lock) -> Span {
+    /// Sentinel's last ping and its vote, also if the first replica is down.
+    const PROMOTION: Span = Span::from_secs(4);
+    /// A follower waits for up to two timeouts, and again after a split vote.
+    const TIMEOUTS: u64 = 5;
+    if lock.nodes().len() < 2 {
+        return Span::ZERO;
+    }
+    let election_timeout = match lock {
+        Lock::RedisReplicated(redis) => return redis.down_after.0 + PROMOTION,
+        Lock::Etcd(servers) => servers.election_timeout.unwrap_or(Dur::secs(1)),
+        Lock::Zookeeper(servers) => servers.election_timeout,
+        Lock::Consul(servers) => servers.election_timeout,
+        Lock::Hazelcast(servers) => servers.election_timeout,
+        Lock::Chubby(servers) => servers.election_timeout,
+        Lock::Raft(servers) => servers.election_timeout,
+        Lock::Felix(servers) => servers.election_timeout,
+        _ => return Span::ZERO,
+    };
+    election_timeout.0.times(TIMEOUTS)
 }
 
 /// Returns the time for which a worker waits past the expiry time of a lease; `None` if workers compare no timestamps.

@@ -3,6 +3,9 @@
 //! The questions that add faults take them from here. They only filter the list, and set a budget.
 
 mod lengths;
+mod order;
+mod own_fault;
+mod splits;
 mod starts;
 
 use std::sync::Arc;
@@ -13,9 +16,13 @@ use kernel::Span;
 use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
 
-pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, untried};
+pub(crate) use self::lengths::{
+    Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, succession, untried,
+};
+pub(crate) use self::own_fault::OwnFault;
+pub(crate) use self::splits::leader;
 pub(crate) use self::starts::{
-    Starts, after_events, around_grants, before, before_writes, ends_between_actions,
+    Starts, after_events, around_grants, before_checked_writes, before_writes, ends_between_actions,
 };
 use super::new_fault::{Form, NewFault};
 
@@ -82,12 +89,25 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
         let entry = |(fault, is_long)| Entry { fault, role, is_long, starts: Arc::clone(&starts) };
         all.extend(faults_of(calm, member, lengths).into_iter().map(entry));
     }
+    if let Some(hold) = calm.facts.beliefs.first()
+        && let Some(leader) = leader(calm, hold.from)
+    {
+        let length = Lengths::with_failover(lengths.long, &scenario.lock);
+        for fault in splits::splits(calm, leader, hold.worker, length) {
+            all.push(Entry {
+                fault,
+                role: Role::Server,
+                is_long: true,
+                starts: Arc::new(Starts::of_split(calm, leader)),
+            });
+        }
+    }
     let of_server = all.iter().find(|entry| entry.role == Role::Server).or(all.first());
     let Some(starts) = of_server.map(|entry| Arc::clone(&entry.starts)) else { return all };
     let jump = lengths.long.display_micros();
     for (form, length) in [(Form::Crash, Some(RESTART)), (Form::Jump(jump), None), (Form::Jump(-jump), None)]
     {
-        let fault = NewFault { form, on: servers.to_vec(), length };
+        let fault = NewFault { form, on: servers.to_vec(), other_side: Vec::new(), length };
         all.push(Entry { fault, role: Role::Servers, is_long: true, starts: Arc::clone(&starts) });
     }
     all
@@ -96,6 +116,8 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
 /// Returns the faults of one process, each with [`Entry::is_long`].
 fn faults_of(calm: &Run, member: &Member, lengths: &Lengths) -> Vec<(NewFault, bool)> {
     let (servers, is_worker) = (calm.scenario.lock.nodes(), member.group == Group::Workers);
+    let is_beside_server =
+        is_worker && calm.topology.group(Group::LockService).any(|server| server.host == member.host);
     let mut all = Vec::new();
     let mut add = |form: Form, length: Option<Span>, is_long: bool| {
         let fault = NewFault::new(form, &member.name, length);
@@ -109,6 +131,7 @@ fn faults_of(calm: &Run, member: &Member, lengths: &Lengths) -> Vec<(NewFault, b
             match kind {
                 FaultKind::Pause if is_worker => add(Form::Pause, length, is_long),
                 FaultKind::Pause => add(Form::Pause, Some(size.min(SERVER_PAUSE_MAX)), is_long),
+                FaultKind::Suspend if is_beside_server => add(Form::SharedHostSuspension, length, is_long),
                 FaultKind::Partition => add(Form::Partition("others"), length, is_long),
                 FaultKind::Delay => add(Form::Delay("others", size.min(DELAY_MAX)), length, is_long),
                 FaultKind::Crash => add(Form::Crash, length, is_long),

@@ -2,36 +2,35 @@
 //! instant between each two actions stands for all.
 
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
-use scenario::facts::{Facts, IncidentKind, Loss, SentWrite, WriteKind};
+use scenario::facts::{Belief, Facts, IncidentKind, SentWrite, Stop, WriteKind};
 use scenario::{Group, Run};
 
 use super::RESTART;
+use super::order::{Inputs, between_steps};
 use crate::kit::cover::Steps;
-use crate::kit::timed_fault::steps;
+use crate::kit::timed_fault::{span, steps};
 
 /// Number of consecutive starts while the lock passes to the second worker.
 const HANDOVER: usize = 10;
 /// Number of first renewals, and of a store's first items, next to which a fault starts.
 const FIRST: usize = 3;
 
-/// The starts of the faults of one process, in steps.
+/// The starts of the faults of one process.
 #[derive(Clone, Debug)]
 pub(crate) struct Starts {
     /// The deciding points of a hold, the most telling one first.
-    pub(crate) points: Vec<u64>,
-    /// Those next to the worker's own actions, the most telling one last.
-    pub(crate) actions: Vec<u64>,
+    pub(crate) points: Vec<Span>,
+    /// Those next to the process's own actions, the most telling one last.
+    pub(crate) actions: Vec<Span>,
     /// Those just after the events of the process, in order of time.
-    pub(crate) events: Vec<u64>,
+    pub(crate) events: Vec<Span>,
     /// The one between the check and the write of the worker's first claim, if these are separate requests.
-    pub(crate) within_claim: Option<u64>,
-    /// The instant before the release, if no step lies between that and the last write.
-    pub(crate) before_release: Option<SimTime>,
+    pub(crate) within_claim: Option<Span>,
     /// First and last start within the hold; for a server, within all holds.
     pub(crate) hold: Steps,
 }
 
-pub(crate) fn before(at: SimTime) -> u64 {
+fn before(at: SimTime) -> u64 {
     at.as_micros().saturating_sub(1) / STEP_MICROS
 }
 
@@ -51,12 +50,17 @@ impl Starts {
         let holds = run.facts.beliefs.iter().any(|hold| hold.worker == process);
         let worker = if holds { process } else { holder(run).unwrap_or(process) };
         let group = run.topology.members[process.index()].group;
+        let inputs = Inputs::of(run, process);
         let (mut points, hold) = in_hold(run, worker, group == Group::LockService);
         let is_item = |kind| matches!(kind, WriteKind::Item { .. });
         let items = run.facts.writes.iter().filter(|write| write.store == process && is_item(write.kind));
-        points.splice(..0, items.take(FIRST).map(|write| before(write.at)));
+        points.splice(..0, items.take(FIRST).map(|write| inputs.just_before(write.at)));
         let within_claim = if run.scenario.lock.checks_then_claims() {
-            run.facts.lock_waits.iter().find(|wait| wait.worker == process).map(|first| after(first.from))
+            run.facts
+                .lock_waits
+                .iter()
+                .find(|wait| wait.worker == process)
+                .map(|first| inputs.just_after(first.from))
         } else {
             None
         };
@@ -65,39 +69,54 @@ impl Starts {
             actions: near_actions(run, process),
             events: after_events(run, process),
             within_claim,
-            before_release: before_release(run, process),
             hold,
         }
     }
 
+    /// Returns the starts of a split. The first ones keep the grant from the other side.
+    pub(super) fn of_split(run: &Run, leader: ProcessId) -> Self {
+        let mut starts = Self::of(run, leader);
+        if let Some(lease) = run.facts.leases.first() {
+            let exact = Inputs::of(run, leader).just_before(lease.granted);
+            starts.points.splice(..0, [span(before(lease.granted)), exact]);
+        }
+        starts
+    }
+
     /// Returns all starts in the order in which to try them.
-    pub(crate) fn all(&self) -> impl Iterator<Item = u64> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = Span> {
         self.points.iter().chain(self.actions.iter().rev()).chain(&self.events).copied()
     }
 }
 
-/// See [`Starts::before_release`].
-fn before_release(run: &Run, worker: ProcessId) -> Option<SimTime> {
-    let hold = run.facts.beliefs.iter().find(|hold| hold.worker == worker)?;
-    let (released, Loss::Released) = hold.ended? else { return None };
-    let mut writes = run.facts.writes.iter();
-    let last_write = writes.rfind(|write| write.worker == worker && write.at < released)?;
-    (after(last_write.at) > before(released)).then(|| released.saturating_sub(Span::from_micros(1)))
-}
-
 /// Returns the steps just after the events of a process, in order of time.
-pub(crate) fn after_events(run: &Run, process: ProcessId) -> Vec<u64> {
+pub(crate) fn after_events(run: &Run, process: ProcessId) -> Vec<Span> {
     let events = run.events.iter().filter(|event| event.process == process);
-    let mut steps: Vec<u64> = events.map(|event| after(event.at)).collect();
+    let mut steps: Vec<Span> = events.map(|event| span(after(event.at))).collect();
     steps.dedup();
     steps
 }
 
-/// Returns the steps just before the first writes of a worker. A pause that begins there can hold back the write itself.
-pub(crate) fn before_writes(run: &Run, worker: ProcessId) -> Vec<u64> {
+/// Returns the starts just before the first writes of a worker. A pause that begins there can hold back the write itself.
+pub(crate) fn before_writes(run: &Run, worker: ProcessId) -> Vec<Span> {
+    let inputs = Inputs::of(run, worker);
+    early_writes(run, worker).map(|at| inputs.just_before(at)).collect()
+}
+
+/// Returns those of [`before_writes`] whose write follows a check at once.
+pub(crate) fn before_checked_writes(run: &Run, worker: ProcessId) -> Vec<Span> {
+    let is_checked = |at: &SimTime| {
+        let mut own = run.facts.incidents.iter().filter(|check| (check.process, check.at) == (worker, *at));
+        own.any(|check| matches!(check.what, IncidentKind::Checked { .. }))
+    };
+    let inputs = Inputs::of(run, worker);
+    early_writes(run, worker).filter(is_checked).map(|at| inputs.just_before(at)).collect()
+}
+
+fn early_writes(run: &Run, worker: ProcessId) -> impl Iterator<Item = SimTime> {
     const WRITES_MAX: usize = 100;
-    let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker);
-    writes.take(WRITES_MAX).map(|write| before(write.at)).collect()
+    let writes = run.facts.sent_writes.iter().filter(move |write| write.worker == worker);
+    writes.take(WRITES_MAX).map(|write| write.at)
 }
 
 /// Returns the steps just before and after the first grants, and after the ends of their leases.
@@ -112,15 +131,16 @@ pub(crate) fn around_grants(run: &Run) -> Vec<u64> {
 }
 
 /// Returns the deciding points of a worker's first hold, and the range of that hold.
-fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<u64>, Steps) {
+fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<Span>, Steps) {
     let Facts { beliefs, sent_writes, .. } = &run.facts;
     let Some(hold) = beliefs.iter().find(|hold| hold.worker == worker) else {
         return (Vec::new(), (1, before(run.end()).max(1)));
     };
     let (from, until) = (after(hold.from), before(hold.ended.map_or(run.end(), |(at, _)| at)));
-    // Of equally bad runs, the first one is shown, so the fault that is easiest to read comes first. The last of these
-    // holds back the release.
-    let mut points = vec![from + until.saturating_sub(from) / 4, until, from, until + 1];
+    // Of equally bad runs, the first one is shown, so the fault that is easiest to read comes first.
+    let mut points = [from + until.saturating_sub(from) / 4, until, from, until + 1].map(span).to_vec();
+    // A lock whose work is done stays taken if only its release is held back.
+    points.extend(hold.ended.map(|(at, _)| Inputs::of(run, worker).just_before(at)));
     let next_hold = beliefs.iter().find(|next| next.worker == worker && next.from > hold.from);
     let is_own =
         |write: &&SentWrite| write.worker == worker && next_hold.is_none_or(|next| write.at < next.from);
@@ -128,29 +148,40 @@ fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<u64>, Steps
     if let Some(write) = last_write {
         // A holder that loses the lock after its last renewal writes without having noticed.
         let renewal = hold.stops.iter().rfind(|stop| stop.sent < write.at);
-        points.extend(renewal.map(|renewal| after(renewal.sent).midpoint(before(write.at))));
+        points.extend(renewal.map(|renewal| span(after(renewal.sent).midpoint(before(write.at)))));
     }
-    points.extend(hold.stops.iter().take(FIRST).map(|stop| after(stop.sent)).rev());
+    points.extend(hold.stops.iter().take(FIRST).map(|stop| span(after(stop.sent))).rev());
+    points.extend(before_slowest_takeover(run, hold));
     // A holder can go on writing after the end of its lease, and one that stops without a release keeps the lock.
     let freed = run.facts.lease_of(hold).and_then(|lease| lease.ended).map_or(0, |(at, _)| before(at));
     let mut last = until.max(from).max(freed).max(last_write.map_or(0, |write| after(write.at)));
     if is_of_server {
         // A server that fails just before the grant never gets its copy.
-        let granted = run.facts.lease_of(hold).map(|lease| before(lease.granted).max(1));
+        let granted = run.facts.lease_of(hold).map(|lease| span(before(lease.granted).max(1)));
         points.splice(1..1, granted);
         // The service can also fail while it passes the lock on, so that a successor that polls misses its turn.
         last = beliefs.iter().filter_map(|hold| Some(after(hold.ended?.0))).fold(last, u64::max);
         let next = beliefs.iter().find(|next| next.worker != worker);
-        points.extend(next.map(|next| before(next.from).saturating_sub(steps(RESTART) / 2)));
-        points.extend((until + 1..=last).take(HANDOVER));
+        points.extend(next.map(|next| span(before(next.from).saturating_sub(steps(RESTART) / 2))));
+        points.extend((until + 1..=last).take(HANDOVER).map(span));
     }
     (points, (from, last))
 }
 
-/// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
+/// Returns the step after the renewal with which a rival's polls fit worst. It sees that renewal with its next poll, and
+/// takes over with the first one after a further lease.
+fn before_slowest_takeover(run: &Run, hold: &Belief) -> Option<Span> {
+    let rival =
+        run.facts.lock_waits.iter().find(|wait| wait.worker != hold.worker && wait.lock == hold.lock)?;
+    let (polls, lease) = (Inputs::of(run, rival.worker), run.scenario.longest_lease());
+    let takeover = |renewal: &&Stop| Some(polls.next(polls.next(renewal.set)? + lease)?.since(renewal.set));
+    hold.stops.iter().rev().max_by_key(takeover).map(|renewal| span(after(renewal.set)))
+}
+
+/// Returns the starts just before and after a worker's grants and writes, the latest first. Of many
 /// writes, returns the first and the last ones. The steps before the write with the oldest renewal and before an early
 /// renewal come last, and are tried first: the fault can be shortest there, and long runs leave budget for few starts.
-fn near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
+fn near_actions(run: &Run, worker: ProcessId) -> Vec<Span> {
     const AT_EACH_END: usize = 20;
     let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
     // Some clients renew at once after the grant, and some count from the answer.
@@ -162,17 +193,23 @@ fn near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
     let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
     let age = |at: &SimTime| Some(at.since(*renewals[..renewals.partition_point(|sent| sent <= at)].last()?));
-    let before_oldest =
-        writes.clone().rev().max_by_key(age).map(|at| steps(at.since(SimTime::ZERO)).saturating_sub(1));
+    let oldest = writes.clone().rev().max_by_key(age);
     let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
-    let mut steps: Vec<u64> = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
-    kernel::order::by_key(&mut steps, |step| u64::MAX - step);
-    steps.dedup();
-    if steps.len() > 2 * AT_EACH_END {
-        steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
+    let whole = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]);
+    let mut starts: Vec<Span> = whole.map(span).chain(between_steps(run, worker)).collect();
+    kernel::order::by_key(&mut starts, |start| *start);
+    starts.dedup();
+    starts.reverse();
+    if starts.len() > 2 * AT_EACH_END {
+        starts.drain(AT_EACH_END..starts.len() - AT_EACH_END);
     }
-    steps.extend(before_oldest.into_iter().chain(before_renewal));
-    steps
+    if let Some(write) = oldest {
+        starts.push(Inputs::of(run, worker).just_before(write));
+        // This one also precedes a renewal within the write's step.
+        starts.push(span(steps(write.since(SimTime::ZERO)).saturating_sub(1)));
+    }
+    starts.extend(before_renewal.map(span));
+    starts
 }
 
 /// Returns an instant between each two of the first actions of the workers that got a lock during a fault, in order. A

@@ -35,6 +35,14 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
         (_, Role::Servers) => "all servers restart".to_owned(),
         (Form::Failover, _) => "one server fails".to_owned(),
         (Form::Pause | Form::PauseBeforeSend, _) => format!("{name} is paused"),
+        (Form::SharedHostSuspension, _) => format!("{its} host is suspended"),
+        (Form::Split, _) => {
+            format!(
+                "{} are cut off from {}",
+                join_words(&fault.on, "and"),
+                join_words(&fault.other_side, "and")
+            )
+        }
         (Form::CUT_OFF | Form::Refusal, _) => format!("{name} is cut off from the lock service"),
         (Form::Partition(_), _) => format!("{name} is cut off from all other hosts"),
         (Form::Delay(..), _) => format!("{its} messages are delayed"),

@@ -2,7 +2,7 @@
 
 use document::Document;
 use document::model::{Fault, FaultKind, PausePoint, Step};
-use document::text::{instant, length, rounded_length};
+use document::text::{exact_instant, length, rounded_length};
 use kernel::ProcessId;
 use scenario::Run;
 use scenario::facts::{Block, SentWrite};
@@ -41,7 +41,7 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
     format!(
         "Add {} at {}{lasts}{}.",
         fault.noun(),
-        instant(block.planned_start(&run.topology)),
+        exact_instant(block.planned_start(&run.topology)),
         meanwhile.unwrap_or_default()
     )
 }

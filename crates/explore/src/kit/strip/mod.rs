@@ -1,5 +1,6 @@
 //! The outcome for every value of one duration.
 
+mod between_steps;
 mod search;
 mod state;
 
@@ -10,14 +11,16 @@ use scenario::{Amount, Assessment, Availability, Data, Tone, Unsettled, Verdict,
 pub use self::search::StripSearch;
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::outcome::Outcome;
+use crate::kit::timed_fault::span;
 use crate::kit::vary::Vary;
 
 /// Range of values with the same outcome, the same assessment and the same counts in the verdict.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Interval {
-    /// First and last value, in milliseconds. Between the whole milliseconds, the outcome changes
-    /// at most once.
+    /// First and last value, in milliseconds.
     pub(crate) steps: (u64, u64),
+    /// Microseconds by which these two values lie after their milliseconds. See [`between_steps`].
+    pub(crate) offsets: (u64, u64),
     pub outcome: Outcome,
     /// True if every value in whole milliseconds has this outcome. False if only some were
     /// simulated.
@@ -34,7 +37,15 @@ pub struct Interval {
 impl Interval {
     pub(super) fn unknown(steps: (u64, u64)) -> Self {
         let (least, most) = Default::default();
-        Self { steps, outcome: Outcome::Unknown, proven: false, least, most, assessment: None }
+        Self {
+            steps,
+            offsets: (0, 0),
+            outcome: Outcome::Unknown,
+            proven: false,
+            least,
+            most,
+            assessment: None,
+        }
     }
 
     /// Returns true if no value was simulated. An unknown outcome can also be that of a run that did
@@ -77,24 +88,29 @@ impl Interval {
         is_harmless && self.least.stale_rejected > 0 && self.most.stale_accepted == 0
     }
 
+    const fn has_stale_writes(&self) -> bool {
+        self.most.stale_rejected + self.most.stale_accepted > 0
+    }
+
     /// Returns the reason for which examined values have an unknown outcome.
     pub fn unsettled(&self) -> Option<Unsettled> {
         self.assessment.filter(|_| self.outcome == Outcome::Unknown)?.unsettled
     }
 
-    /// Returns the first value.
+    /// Returns the first value. It is a whole millisecond, except for the start of a fault that has a worse result than the
+    /// whole milliseconds on both sides.
     pub const fn from(&self) -> Span {
-        Span::from_micros(self.steps.0 * STEP_MICROS)
+        Span::from_micros(self.steps.0 * STEP_MICROS + self.offsets.0)
     }
 
     /// Returns the last value.
     pub const fn to(&self) -> Span {
-        Span::from_micros(self.steps.1 * STEP_MICROS)
+        Span::from_micros(self.steps.1 * STEP_MICROS + self.offsets.1)
     }
 
-    /// Returns the step in the middle.
-    pub(crate) const fn middle(&self) -> u64 {
-        self.steps.0.midpoint(self.steps.1)
+    /// Returns the value in the middle.
+    pub(crate) const fn middle(&self) -> Span {
+        if self.is_between_steps() { self.from() } else { span(self.steps.0.midpoint(self.steps.1)) }
     }
 
     /// Returns the number of values in whole milliseconds.
@@ -110,6 +126,8 @@ impl Interval {
             (Amount::Time(_), _) | (_, Amount::Time(_)) => true,
         };
         (self.outcome, self.proven, self.assessment) == (other.outcome, other.proven, other.assessment)
+            && !self.is_between_steps()
+            && !other.is_between_steps()
             && self.rejects_stale_writes() == other.rejects_stale_writes()
             && (!self.proven || VerdictNumber::ALL.iter().all(same))
     }
@@ -117,6 +135,7 @@ impl Interval {
     /// Extends the interval by the next one.
     fn append(&mut self, next: &Self) {
         self.steps.1 = next.steps.1;
+        self.offsets.1 = next.offsets.1;
         self.proven &= next.proven;
         self.least = self.least.min(next.least);
         self.most = self.most.max(next.most);
@@ -178,8 +197,10 @@ impl Strip {
 
     /// Returns a claim for each range of values with one known outcome.
     pub fn claims(&self) -> Vec<Claim> {
-        let ranges =
-            joined(&self.intervals, |one, next| (one.outcome, one.proven) == (next.outcome, next.proven));
+        let ranges = joined(&self.intervals, |one, next| {
+            let are_whole = !one.is_between_steps() && !next.is_between_steps();
+            are_whole && (one.outcome, one.proven) == (next.outcome, next.proven)
+        });
         let claim = |range: Interval| {
             let sizes = Some((Extent::Time(range.from()), Extent::Time(range.to())));
             let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
@@ -229,15 +250,15 @@ impl Strip {
         joined(&those, |one, next| one.steps.1 + 1 == next.steps.0)
     }
 
-    /// Returns steps with which a store decides a stale write: the last one of at most `count` ranges from all parts
+    /// Returns starts with which a store decides a stale write: the last one of at most `count` ranges from all parts
     /// of the strip, and then the very first one. That start holds back the holder's first message, such as its claim.
-    pub(crate) fn with_stale_writes(&self, count: usize) -> Vec<u64> {
-        let stale = self.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
+    pub(crate) fn with_stale_writes(&self, count: usize) -> Vec<Span> {
+        let stale = self.ranges(Interval::has_stale_writes);
         let spread = stale.iter().rev().step_by(stale.len().div_ceil(count).max(1));
-        let mut steps: Vec<u64> = spread.map(|range| range.steps.1).collect();
-        steps.extend(stale.first().map(|range| range.steps.0));
-        steps.dedup();
-        steps
+        let mut starts: Vec<Span> = spread.map(Interval::to).collect();
+        starts.extend(stale.first().map(Interval::from));
+        starts.dedup();
+        starts
     }
 
     /// Returns the share of values that have a property, from 0 to 1.

@@ -2,16 +2,19 @@
 
 use std::sync::Arc;
 
-use document::{Document, Problems, skip_invalid};
+use document::{Document, FaultKey, Problems, skip_invalid};
+use kernel::Span;
 use serde_json::{Value, json};
 
-use super::state::{self, IntervalState};
-use super::{Interval, Strip, joined};
+use super::between_steps::BetweenSteps;
+use super::{Interval, Strip, joined, state};
+use crate::kit::catalogue::OwnFault;
 use crate::kit::cover::{Cover, Steps};
 use crate::kit::outcome::Outcome;
 use crate::kit::search::STEPS_MAX;
 use crate::kit::snapshots::{self, sample_from_snapshot};
-use crate::kit::trial::{sample, with_step};
+use crate::kit::timed_fault::{is_whole, span, steps};
+use crate::kit::trial::{sample, sample_between_steps, with_step};
 use crate::kit::vary::Vary;
 
 /// Search for a [`Strip`], which can be interrupted at any time.
@@ -22,8 +25,9 @@ pub struct StripSearch {
     /// Intervals outside the gaps of `cover`, in order. Neighbors can be alike.
     known: Vec<Interval>,
     cover: Cover,
+    between_steps: BetweenSteps,
     /// Values to examine first, the last one before the others.
-    pub(crate) first: Vec<u64>,
+    pub(crate) first: Vec<Span>,
     runs: u64,
     /// Gaps between intervals with the same outcome get that outcome without a simulation.
     closes_gaps: bool,
@@ -54,6 +58,7 @@ impl StripSearch {
             vary: vary.clone(),
             known: Vec::new(),
             cover: Cover::new(vary.steps()),
+            between_steps: BetweenSteps::default(),
             first: Vec::new(),
             runs: 0,
             closes_gaps: false,
@@ -86,7 +91,7 @@ impl StripSearch {
 
     /// Examines these values first, from the last one on, unless an earlier run covers them.
     #[must_use]
-    pub(crate) fn beginning_with(self, first: Vec<u64>) -> Self {
+    pub(crate) fn beginning_with(self, first: Vec<Span>) -> Self {
         Self { first, ..self }
     }
 
@@ -127,13 +132,51 @@ impl StripSearch {
     /// Runs one simulation, and returns the interval for which its result holds. Returns `None` if
     /// the search is over.
     pub(crate) fn examine_next(&mut self) -> Option<Interval> {
-        let longest = self.next_gap()?;
-        let first =
-            std::iter::from_fn(|| self.first.pop()).find_map(|step| Some((step, self.cover.gap_at(step)?)));
-        let (interval, cost) = match first {
-            Some((step, gap)) => sample(&self.document, &self.vary.path, step, gap),
-            None => sample_from_snapshot(&self.document, &self.vary, longest.0.midpoint(longest.1), longest),
-        };
+        if self.is_over() {
+            return None;
+        }
+        while let Some(value) = self.first.pop() {
+            if self.is_open_between_steps(value) {
+                return Some(self.examine_between_steps(value));
+            }
+            if let Some(gap) = self.cover.gap_at(steps(value)).filter(|_| is_whole(value)) {
+                return Some(self.add(sample(&self.document, &self.vary.path, steps(value), gap)));
+            }
+        }
+        match self.next_gap() {
+            Some(gap) => {
+                Some(self.add(sample_from_snapshot(&self.document, &self.vary, gap.0.midpoint(gap.1), gap)))
+            }
+            None => Some(self.examine_between_steps(*self.between_steps.left.last()?)),
+        }
+    }
+
+    /// Returns true for a start between two steps of the range that has not had its run.
+    fn is_open_between_steps(&self, start: Span) -> bool {
+        let range = span(self.vary.steps().0)..=self.vary.to;
+        !is_whole(start) && range.contains(&start) && !self.between_steps.has_tried(start)
+    }
+
+    fn examine_between_steps(&mut self, start: Span) -> Interval {
+        let (run, cost) = sample_between_steps(&self.document, &self.vary.path, start);
+        self.runs += 1;
+        self.cost += cost;
+        self.between_steps.left.retain(|other| *other != start);
+        self.between_steps.tried.push(run);
+        run
+    }
+
+    /// Takes the starts between two steps from the catalogue, if the start of a fault varies.
+    fn plan_between_steps(&mut self) {
+        let Some(id) = self.vary.fault_with(FaultKey::AT) else { return };
+        let Some(fault) = OwnFault::of(&self.document, &id) else { return };
+        self.cost += fault.steps();
+        let starts = fault.between_steps().into_iter();
+        self.between_steps.left = starts.filter(|start| self.is_open_between_steps(*start)).collect();
+    }
+
+    /// Takes the result of a run with a whole step, and returns its interval.
+    fn add(&mut self, (interval, cost): (Interval, u64)) -> Interval {
         self.runs += 1;
         self.cost += cost;
         self.insert(interval);
@@ -142,7 +185,10 @@ impl StripSearch {
         if self.closes_gaps {
             self.close_gaps();
         }
-        Some(interval)
+        if self.cover.gaps.is_empty() {
+            self.plan_between_steps();
+        }
+        interval
     }
 
     /// Returns the number of simulations.
@@ -152,7 +198,8 @@ impl StripSearch {
 
     /// Returns whether the search is over.
     pub fn is_over(&self) -> bool {
-        self.next_gap().is_none()
+        let is_complete = self.cover.gaps.is_empty() && self.between_steps.left.is_empty();
+        is_complete || self.runs >= Self::RUNS_MAX_IN_ALL || self.cost >= self.budget
     }
 
     /// Returns the number of simulations, the intervals and the cost as JSON.
@@ -163,25 +210,33 @@ impl StripSearch {
     /// Returns the result as JSON, for [`StripSearch::restore`]. Neighbors that are alike are joined, so it
     /// is small.
     pub fn save_result(&self) -> Value {
-        self.save_with(self.strip().intervals())
+        self.save_with(&joined(&self.intervals(), Interval::is_like))
     }
 
     fn save_with(&self, intervals: &[Interval]) -> Value {
-        json!((self.runs, intervals.iter().map(state::saved).collect::<Vec<_>>(), self.cost))
+        let whole: Vec<_> = intervals.iter().map(state::saved).collect();
+        json!([self.runs, whole, self.cost, self.between_steps.save(intervals)])
     }
 
     /// Continues with the state that was saved by a search with the same [document](StripSearch::document),
     /// [range](StripSearch::vary) and [budget](StripSearch::budget). Returns `None` if the state is invalid.
     pub fn restore(&mut self, state: &Value) -> Option<()> {
-        let (runs, intervals, cost): (u64, Vec<IntervalState>, u64) =
-            serde_json::from_value(state.clone()).ok()?;
-        let intervals = intervals.into_iter().map(state::restored).collect::<Option<Vec<_>>>()?;
+        let (runs, intervals, cost) =
+            (state[0].as_u64()?, state::all_restored(&state[1])?, state[2].as_u64()?);
+        // Releases up to `3a7c049d` saved only whole steps.
+        let between_steps = match state.get(3) {
+            Some(saved) => BetweenSteps::restore(saved, self.vary.steps())?,
+            None => BetweenSteps::default(),
+        };
         let fits = runs <= Self::RUNS_MAX_IN_ALL
             && (intervals.first()?.steps.0, intervals.last()?.steps.1) == self.vary.steps()
             && intervals.is_sorted_by(|one, next| one.steps.1.checked_add(1) == Some(next.steps.0));
         let (gaps, known): (Vec<_>, _) = intervals.into_iter().partition(Interval::is_unexamined);
         let cover = Cover { gaps: gaps.iter().map(|gap| gap.steps).collect() };
-        fits.then(|| (self.runs, self.known, self.cover, self.cost) = (runs, known, cover, cost))
+        fits.then(|| {
+            (self.runs, self.known, self.cover, self.cost) = (runs, known, cover, cost);
+            self.between_steps = between_steps;
+        })
     }
 
     /// Checks the document with the first value of the range.
@@ -191,11 +246,12 @@ impl StripSearch {
 
     /// Returns the intermediate or final result.
     pub fn strip(&self) -> Strip {
-        let intervals = joined(&self.intervals(), Interval::is_like);
+        let mut intervals = joined(&self.intervals(), Interval::is_like);
+        self.between_steps.add_to(&mut intervals);
         Strip { vary: self.vary.clone(), intervals, runs: self.runs }
     }
 
-    /// Returns the known intervals and the gaps, in order.
+    /// Returns the known intervals of whole steps and the gaps, in order.
     fn intervals(&self) -> Vec<Interval> {
         let gaps = self.cover.gaps.iter().copied().map(Interval::unknown);
         let mut all: Vec<Interval> = self.known.iter().copied().chain(gaps).collect();
@@ -206,7 +262,7 @@ impl StripSearch {
     fn next_gap(&self) -> Option<Steps> {
         let rejects = |known: Option<Interval>| known.is_some_and(|known| known.most.stale_rejected > 0);
         let is_sought = |gap| self.seeks_rejections && self.around(gap).map(rejects) == [false, true];
-        self.cover.next(&is_sought).filter(|_| self.runs < Self::RUNS_MAX_IN_ALL && self.cost < self.budget)
+        self.cover.next(&is_sought)
     }
 
     /// Returns the intervals that end just before a range, and that begin just after it.

@@ -1,6 +1,7 @@
 //! Intervals as plain values, which a search saves as JSON.
 
 use scenario::{Assessment, Availability, Data, Unsettled, Verdict};
+use serde_json::Value;
 
 use super::Interval;
 use crate::kit::outcome::Outcome;
@@ -28,13 +29,18 @@ fn restored_assessment((data, availability, is_unsafe, unsettled): AssessmentSta
 }
 
 pub(super) fn saved(interval: &Interval) -> IntervalState {
-    let Interval { steps, outcome, proven, least, most, assessment } = interval;
+    let Interval { steps, outcome, proven, least, most, assessment, .. } = interval;
     let assessment = assessment.map(saved_assessment);
     (*steps, outcome.name().to_owned(), *proven, least.to_integers(), most.to_integers(), assessment)
 }
 
+pub(super) fn all_restored(saved: &Value) -> Option<Vec<Interval>> {
+    let states: Vec<IntervalState> = serde_json::from_value(saved.clone()).ok()?;
+    states.into_iter().map(restored).collect()
+}
+
 /// Returns `None` if the values contradict each other.
-pub(super) fn restored((steps, outcome, proven, least, most, assessment): IntervalState) -> Option<Interval> {
+fn restored((steps, outcome, proven, least, most, assessment): IntervalState) -> Option<Interval> {
     let outcome = Outcome::ALL.into_iter().find(|known| known.name() == outcome)?;
     let (least, most) = (Verdict::from_integers(&least)?, Verdict::from_integers(&most)?);
     let assessment = match assessment {
@@ -48,6 +54,6 @@ pub(super) fn restored((steps, outcome, proven, least, most, assessment): Interv
         Some(assessment) => outcome == Outcome::of_assessed(&most, assessment),
         None => matches!(outcome, Outcome::Invalid | Outcome::Unknown),
     };
-    let interval = Interval { steps, outcome, proven, least, most, assessment };
+    let interval = Interval { steps, offsets: (0, 0), outcome, proven, least, most, assessment };
     (steps.0 <= steps.1 && least.max(most) == most && fits_verdict).then_some(interval)
 }

@@ -12,7 +12,7 @@ use self::samples::{Samples, Shown};
 use crate::kit::catalogue::{Starts, around_grants, before_writes};
 use crate::kit::new_fault::Form;
 use crate::kit::timed_fault::{span, steps};
-use crate::kit::trial::with_step;
+use crate::kit::trial::with_time;
 use crate::kit::vary::Vary;
 use crate::questions::common_faults::{Continued, DropLane, FaultDrop};
 
@@ -98,9 +98,11 @@ impl Row {
                 Some((dropped.document, dropped.preview))
             }
             Subject::Values { document, path, after_checks } => {
+                let after_check = after_checks.iter().copied().find(|start| steps(*start) == steps(value));
                 // The path is the caller's. If it is unknown, the band stays empty.
-                let mut document = with_step(document, path, steps(value)).ok()?;
-                if after_checks.contains(&value) {
+                let mut document =
+                    with_time(document, path, after_check.unwrap_or(span(steps(value)))).ok()?;
+                if after_check.is_some() {
                     let start = Some(Path::parse(path)).filter(|path| path.is(FaultKey::AT))?;
                     skip_invalid(Form::PauseBeforeSend.set(&mut document, start.name()))?;
                 }
@@ -137,10 +139,10 @@ impl Row {
 fn instants(run: &Run, processes: &mut dyn Iterator<Item = ProcessId>) -> Vec<u64> {
     let mut all = around_grants(run);
     for process in processes {
-        for step in before_writes(run, process) {
+        for step in before_writes(run, process).into_iter().map(steps) {
             all.extend([step, step.saturating_sub(1), step + 1]);
         }
-        all.extend(Starts::of(run, process).all().take(STARTS_MAX));
+        all.extend(Starts::of(run, process).all().take(STARTS_MAX).map(steps));
     }
     all
 }

@@ -3,11 +3,11 @@
 use document::model::{FaultKind, Scenario};
 use document::{Document, Problems};
 use kernel::{ProcessId, SimTime, Span};
-use scenario::{Group, Preview, Run};
+use scenario::{Preview, Run};
 
 use super::candidate::{Site, forms, least_length};
 use super::{CommonFault, Continued, NO_LEADER, no_failover, sizes};
-use crate::kit::catalogue::before_writes;
+use crate::kit::catalogue::{before_writes, leader};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::{span, steps};
 
@@ -42,8 +42,8 @@ pub struct FaultDrop {
     document: Document,
     fault: NewFault,
     process: ProcessId,
-    /// Steps at which a pause holds back the worker's write.
-    before_writes: Vec<u64>,
+    /// Starts at which a pause holds back the worker's write.
+    before_writes: Vec<Span>,
 }
 
 /// The result of a drop.
@@ -87,9 +87,7 @@ impl FaultDrop {
 
     /// Returns the server that stands for the lock service at an instant: the one that has led last, or else the first.
     pub fn leader(run: &Run, at: SimTime) -> Option<ProcessId> {
-        let terms = &run.facts.leader_terms;
-        let term = terms.iter().rfind(|term| term.from <= at).or(terms.first());
-        term.map(|term| term.process).or_else(|| Some(run.topology.group(Group::LockService).next()?.process))
+        leader(run, at)
     }
 
     pub const fn process(&self) -> ProcessId {
@@ -107,7 +105,12 @@ impl FaultDrop {
 
     /// Returns true if the fault is a pause that, with this start, comes after the worker's last check and before its write.
     pub fn holds_back_write(&self, start: Span) -> bool {
-        self.before_writes.contains(&steps(start))
+        self.before_write(start).is_some()
+    }
+
+    /// Returns the exact start before a write for which the step of this one stands.
+    fn before_write(&self, start: Span) -> Option<Span> {
+        self.before_writes.iter().copied().rfind(|exact| steps(*exact) == steps(start))
     }
 
     /// Adds the fault, and lengthens a run that would end before the fault or its result.
@@ -129,7 +132,7 @@ impl FaultDrop {
     /// # Errors
     /// A sentence that says why the document is invalid with this fault.
     pub fn added(&self, start: Span) -> Result<(Dropped, Scenario), String> {
-        let start = span(steps(start));
+        let start = self.before_write(start).unwrap_or(span(steps(start)));
         let refusal = |problems: Problems| {
             let why = problems.0.first().map_or("", |problem| &problem.message);
             format!("This fault cannot be added: {why}.")

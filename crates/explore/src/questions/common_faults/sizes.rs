@@ -1,10 +1,9 @@
 //! Round lengths of faults, derived from the lease.
 
-use document::Dur;
 use document::model::{Lock, Scenario};
 use kernel::{STEP_MICROS, Span};
 
-use crate::kit::catalogue::Lengths;
+use crate::kit::catalogue::{self, Lengths};
 
 /// Returns the time for which a silent holder keeps its lock; without a limit, a quarter of the scenario's duration.
 pub(super) fn lease(scenario: &Scenario) -> Span {
@@ -18,27 +17,9 @@ pub(super) fn takeover(scenario: &Scenario) -> Span {
     rounded_up(Lengths::of(scenario).takeover.max(lease) + lease.scaled(1, 2))
 }
 
-/// Returns a time within which another server replaces a crashed leader; zero for a single server.
+/// Returns a round time within which another server replaces a crashed leader; zero for a single server.
 pub(super) fn succession(lock: &Lock) -> Span {
-    /// Sentinel's last ping and its vote, also if the first replica is down.
-    const PROMOTION: Span = Span::from_secs(4);
-    /// A follower waits for up to two timeouts, and again after a split vote.
-    const TIMEOUTS: u64 = 5;
-    if lock.nodes().len() < 2 {
-        return Span::ZERO;
-    }
-    let election_timeout = match lock {
-        Lock::RedisReplicated(redis) => return rounded_up(redis.down_after.0 + PROMOTION),
-        Lock::Etcd(servers) => servers.election_timeout.unwrap_or(Dur::secs(1)),
-        Lock::Zookeeper(servers) => servers.election_timeout,
-        Lock::Consul(servers) => servers.election_timeout,
-        Lock::Hazelcast(servers) => servers.election_timeout,
-        Lock::Chubby(servers) => servers.election_timeout,
-        Lock::Raft(servers) => servers.election_timeout,
-        Lock::Felix(servers) => servers.election_timeout,
-        _ => return Span::ZERO,
-    };
-    rounded_up(election_timeout.0.times(TIMEOUTS))
+    rounded_up(catalogue::succession(lock))
 }
 
 /// Returns the length, or a shorter one that leaves some of the run after the fault.

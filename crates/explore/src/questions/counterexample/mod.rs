@@ -32,7 +32,7 @@ mod shrink;
 use std::sync::Arc;
 
 use document::model::{At, Fault, FaultKind};
-use document::text::{join_words, length, rounded_length};
+use document::text::{exact_time, join_words, rounded_length};
 use document::{Document, FaultKey, Path, Problems};
 use kernel::Span;
 use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
@@ -53,7 +53,6 @@ use crate::kit::outcome::Outcome;
 use crate::kit::runner::Work;
 use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::survey::Survey;
-use crate::kit::timed_fault::span;
 use crate::kit::violation::{Sought, Violation};
 
 /// Limits of a search for counterexamples.
@@ -140,6 +139,16 @@ impl CounterexampleSearch {
     }
 
     pub(crate) fn seeking(document: &Document, bounds: Bounds, sought: Sought) -> Result<Self, Problems> {
+        Self::among(document, bounds, sought, &|_| true)
+    }
+
+    /// Starts a search with only some of the faults that the bounds allow.
+    pub(crate) fn among(
+        document: &Document,
+        bounds: Bounds,
+        sought: Sought,
+        is_wanted: &dyn Fn(Form) -> bool,
+    ) -> Result<Self, Problems> {
         let Bounds { faults, mut kinds, budget } = bounds;
         let mut document = document.clone();
         for fault in document.scenario()?.fault.iter().filter(|fault| fault.enabled()) {
@@ -150,8 +159,11 @@ impl CounterexampleSearch {
         let no_fault = || problem("there is no fault to try", "allow at least one fault of one kind");
         let (survey, _) = Survey::of(&document, None).ok_or_else(no_fault)?;
         let is_chosen = |entry: &Entry| {
-            let kind = entry.fault.form.kind();
-            kinds.contains(&kind) && is_single(entry) && document.accepts_fault(kind, &entry.fault.on[0])
+            let form = entry.fault.form;
+            form.is_among(&kinds)
+                && is_wanted(form)
+                && is_single(entry)
+                && document.accepts_fault(form.kind(), &entry.fault.on[0])
         };
         let choices = survey.chosen(&is_chosen);
         if choices.is_empty() || faults == 0 {
@@ -420,7 +432,7 @@ impl CounterexampleSearch {
             .map(|(fault, (_, start))| {
                 let lasts =
                     fault.span.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
-                format!("{} at {}{lasts}", fault.noun(), length(span(*start)))
+                format!("{} at {}{lasts}", fault.noun(), exact_time(*start))
             })
             .collect();
         (!texts.is_empty()).then(|| join_words(&texts, "and"))

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use document::{Document, Problems};
+use kernel::Span;
 use scenario::{Assessment, Simulation, Trial, Verdict};
 
 use super::probing::Probing;
@@ -14,11 +15,10 @@ use crate::kit::search::Search;
 use crate::kit::snapshots;
 use crate::kit::strip::{Interval, StripSearch};
 use crate::kit::survey::Survey;
-use crate::kit::timed_fault::span;
 use crate::kit::violation::{Sought, Violation};
 
-/// Index of a choice, and its start in steps.
-pub(super) type Placed = (usize, u64);
+/// Index of a choice, and its start.
+pub(super) type Placed = (usize, Span);
 
 /// A document with its own faults disabled, and the faults that can be added.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ impl Space {
     /// Returns the document with these faults, and their ids.
     pub(super) fn with_faults(&self, faults: &[Placed]) -> Result<(Document, Vec<String>), Problems> {
         let mut document = self.document.clone();
-        let add = |(choice, start): &Placed| self.choices[*choice].fault.add_to(&mut document, span(*start));
+        let add = |(choice, start): &Placed| self.choices[*choice].fault.add_to(&mut document, *start);
         let ids = faults.iter().map(add).collect::<Result<_, _>>()?;
         Ok((document, ids))
     }
@@ -51,7 +51,7 @@ pub(super) enum Task {
     /// Judges the run with these faults.
     Judge(Vec<Placed>),
     /// Finds the events of each choice's target in the run with these faults.
-    Events(Vec<Placed>, Vec<Vec<u64>>),
+    Events(Vec<Placed>, Vec<Vec<Span>>),
     Single(Single),
     Probe(Box<runner::Task<Probing>>),
     Shrink(Box<Shrinking>),
@@ -126,7 +126,7 @@ impl Part {
                 let before = search.cost();
                 let interval = search.examine_next()?;
                 // The first start is next to one with other decisions, unless the simulation begins with it.
-                let start = if interval.steps.0 == 0 { interval.middle() } else { interval.steps.0 };
+                let start = if interval.steps.0 == 0 { interval.middle() } else { interval.from() };
                 let mut steps = search.cost() - before;
                 if let Some(assessment) = interval.assessment {
                     let faults = vec![(*choice, start)];

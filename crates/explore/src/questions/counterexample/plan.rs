@@ -13,7 +13,6 @@ use crate::kit::catalogue::Entry;
 use crate::kit::outcome::Outcome;
 use crate::kit::probe::Depth;
 use crate::kit::strip::StripSearch;
-use crate::kit::timed_fault::steps;
 use crate::kit::vary::Vary;
 
 /// Faults that remain to be tried.
@@ -123,10 +122,10 @@ impl Plan {
     }
 
     /// Plans to add each choice to these faults, at the events of its target in their run.
-    pub(super) fn add_faults(&mut self, faults: &[Placed], events: Vec<Vec<u64>>) {
+    pub(super) fn add_faults(&mut self, faults: &[Placed], events: Vec<Vec<Span>>) {
         let by_choice = events.into_iter().enumerate();
-        let from = faults.iter().map(|(_, start)| *start).min().unwrap_or(0);
-        let starts = |(choice, mut steps): (usize, Vec<u64>)| {
+        let from = faults.iter().map(|(_, start)| *start).min().unwrap_or_default();
+        let starts = |(choice, mut steps): (usize, Vec<Span>)| {
             steps.retain(|step| *step >= from);
             let distance = steps.len().div_ceil(Self::STARTS).max(1);
             steps.into_iter().step_by(distance).enumerate().map(move |(turn, step)| (turn, (choice, step)))
@@ -138,7 +137,7 @@ impl Plan {
 
     /// Prepares the search for the starts of a single fault.
     fn single(&self, choice: usize) -> Option<Single> {
-        let (document, id) = self.space.with_faults(&[(choice, 0)]).ok()?;
+        let (document, id) = self.space.with_faults(&[(choice, Span::ZERO)]).ok()?;
         let path = Path::fault(id.first()?, FaultKey::AT).into();
         let vary = Vary { path, from: Span::ZERO, to: self.last_start };
         let starts = &self.space.choices[choice].starts;
@@ -150,7 +149,7 @@ impl Plan {
     /// Returns faults with a common cause: several processes of the same group have the same fault at
     /// the same time.
     fn common_faults(&self) -> VecDeque<Vec<Placed>> {
-        let (mut all, last) = (VecDeque::new(), steps(self.last_start));
+        let (mut all, last) = (VecDeque::new(), self.last_start);
         for count in 2..=self.faults {
             for (index, first) in self.space.choices.iter().enumerate() {
                 let alike = self
@@ -162,7 +161,7 @@ impl Plan {
                     .filter(|(_, other)| is_like(first, other));
                 let choices: Vec<usize> = alike.map(|(choice, _)| choice).take(count).collect();
                 if choices.len() == count {
-                    let at = |start: u64| choices.iter().map(|choice| (*choice, start)).collect();
+                    let at = |start: Span| choices.iter().map(|choice| (*choice, start)).collect();
                     all.extend(first.starts.all().filter(|at| *at <= last).take(Self::COMMON_STARTS).map(at));
                 }
             }

@@ -34,7 +34,8 @@ impl Probing {
     pub(super) fn task(space: Arc<Space>, depth: Depth) -> Task<Self> {
         let body = move |runner: &mut Runner, found: &mut Self| {
             let Space { document, survey, choices, sought } = &*space;
-            let allows = |kind: FaultKind| choices.iter().any(|choice| choice.fault.form.kind() == kind);
+            let forms = || choices.iter().map(|choice| choice.fault.form);
+            let allows = |kind: FaultKind| forms().any(|form| form.kind() == kind && !form.is_joint());
             if depth == Depth::QUICK && allows(FaultKind::Pause) {
                 found.repeat = survey.repeated_write(runner)?.map(|hit| hit.fault);
             }
@@ -43,7 +44,7 @@ impl Probing {
             for probe in survey.ask_probes(runner, &faults)?.iter() {
                 let Some(probed) = probe.run(runner, probe.fault.length, depth)? else { break };
                 let added =
-                    |(start, length)| probe.entry.fault.resized(span(length)).alone_in(document, span(start));
+                    |(start, length)| probe.entry.fault.resized(span(length)).alone_in(document, start);
                 let Some((mut document, id)) = probed.failing.and_then(added) else { continue };
                 if probe.entry.fault.form == HolderFault::Pause.form() {
                     // Programs read the point from the JSON, also where it is the default. A worker's pause allows it.

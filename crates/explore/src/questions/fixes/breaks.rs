@@ -13,7 +13,7 @@ use super::{FailedRun, Failure, Fix, Origin, Purpose};
 use crate::kit::added_fault::HarmfulFault;
 use crate::kit::catalogue;
 use crate::kit::claim::{AddedFault, Basis, Claim, Extent, Scope, Statement, Varied, Witness};
-use crate::kit::least_length::{LengthSearch, Lengths};
+use crate::kit::least_length::{LengthSearch, Lengths, first_starts};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{changed, remedied, scenario_with};
@@ -145,14 +145,15 @@ impl Fixed {
         let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
         let mut claim = Claim::of_size(scope.clone(), failure, Some(long));
         if let (Some(timed), At::Instant(start)) = (&self.timed, fault.at()) {
+            let first = first_starts(runner, timed)?;
             let (search, mut found) = (
-                LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false, first: &[] },
+                LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false, first: &first },
                 Lengths::default(),
             );
             if failure.occurs_in(&judged) {
-                found.failing = Some((steps(start.0), steps(long)));
+                found.failing = Some((start.0, steps(long)));
             } else if failure == Failure::Damage && judged.verdict.stale_rejected > 0 {
-                found.failing = search.sweep(runner, steps(start.0), steps(long))?;
+                found.failing = search.sweep(runner, start.0, steps(long))?;
             }
             let most = |runner: &Runner| Work { steps: runner.share(10).steps * 9, ..EFFORT };
             if found.failing.is_some() {

@@ -182,7 +182,7 @@ fn goal_of(
     runner: &mut Runner,
     subject: &Subject,
     failure: Failure,
-    varied: Option<(&Range, u64)>,
+    varied: Option<(&Range, Span)>,
 ) -> Step<Option<Goal>> {
     let written = if varied.is_none() { subject.written } else { None };
     let (condition, changes) =

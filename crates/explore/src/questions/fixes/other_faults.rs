@@ -34,13 +34,13 @@ const SAMPLED_KINDS: [FaultKind; 5] =
 
 /// Returns true for the single faults that `search` tries by default.
 fn is_usual(entry: &Entry) -> bool {
-    entry.role != Role::Servers && Bounds::default().kinds.contains(&entry.fault.form.kind())
+    entry.role != Role::Servers && entry.fault.form.is_among(&Bounds::default().kinds)
 }
 
 /// Returns true for the long faults of the holder and of the lock service. The first server stands for the others.
 fn is_basic(entry: &Entry, scenario: &Scenario) -> bool {
     let is_of_service = !entry.fault.on.is_empty() && entry.fault.on.first() == scenario.lock.nodes().first();
-    entry.is_long && KINDS.contains(&entry.fault.form.kind()) && (entry.role == Role::Holder || is_of_service)
+    entry.is_long && entry.fault.form.is_among(&KINDS) && (entry.role == Role::Holder || is_of_service)
 }
 
 /// Returns the kind of the fault from which a failure comes. A clock that is wrong from the start counts as a jump.
@@ -173,7 +173,7 @@ impl Fixed {
     }
 
     fn run_of(&self, hit: &Hit, origin: Origin) -> FailedRun {
-        let changes = hit.fault.changes(&self.written, span(hit.at));
+        let changes = hit.fault.changes(&self.written, hit.at);
         FailedRun::example(Failure::Damage, example(hit), changes, hit.judged, origin)
     }
 

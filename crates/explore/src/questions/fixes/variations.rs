@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use document::model::{At, Fault, Scenario};
 use document::remedies::Sort;
-use document::text::{join_words, length};
+use document::text::{exact_time, join_words, length};
 use document::{Document, FaultKey, Path, ValueChange};
 use kernel::Span;
 
@@ -18,7 +18,7 @@ use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::strip::{Interval, Strip, StripSearch};
-use crate::kit::timed_fault::{TimedFault, span, steps};
+use crate::kit::timed_fault::{TimedFault, span};
 use crate::kit::trial::{change, changed, remedied, scenario_with};
 use crate::kit::vary::Vary;
 use crate::kit::violation::{Sought, Violation};
@@ -43,8 +43,8 @@ pub(super) struct Range {
 #[derive(Clone, Debug)]
 struct Added {
     fault: NewFault,
-    /// A start with which it does damage, in steps.
-    start: u64,
+    /// A start with which it does damage.
+    start: Span,
     /// Changes that replace the document's faults by it.
     changes: Vec<ValueChange>,
 }
@@ -106,12 +106,12 @@ impl Range {
     pub(super) fn of_added(subject: &Subject, fault: &NewFault, at: Span) -> Option<Self> {
         let (document, _) = fault.alone_in(&subject.document, at)?;
         let range = Self::of_faults(&document.scenario().ok()?).pop()?;
-        let added = Added { fault: fault.clone(), start: steps(at), changes: faults_of(&document) };
+        let added = Added { fault: fault.clone(), start: at, changes: faults_of(&document) };
         Some(Self { added: Some(added), ..range })
     }
 
     /// Returns the start with which an added fault is known to do damage.
-    pub(super) fn added_start(&self) -> Option<u64> {
+    pub(super) fn added_start(&self) -> Option<Span> {
         self.added.as_ref().map(|added| added.start)
     }
 
@@ -122,13 +122,13 @@ impl Range {
     }
 
     /// Returns the search, which begins with these values.
-    pub(super) fn search(&self, document: &Document, first: Vec<u64>) -> Option<StripSearch> {
+    pub(super) fn search(&self, document: &Document, first: Vec<Span>) -> Option<StripSearch> {
         Some(StripSearch::of_own_path(&changed(document, &self.setup())?, &self.vary)?.beginning_with(first))
     }
 
     /// Returns the changes of the document for one value.
-    pub(super) fn changes(&self, step: u64) -> Vec<ValueChange> {
-        [self.setup(), vec![change(&self.vary.path, span(step))]].concat()
+    pub(super) fn changes(&self, value: Span) -> Vec<ValueChange> {
+        [self.setup(), vec![change(&self.vary.path, value)]].concat()
     }
 
     /// Returns the claim that no value of a strip has a failure.
@@ -140,8 +140,8 @@ impl Range {
     }
 
     /// Describes one value: "A's pause starts at 4 s".
-    pub(super) fn condition(&self, step: u64) -> String {
-        let value = length(span(step));
+    pub(super) fn condition(&self, value: Span) -> String {
+        let value = exact_time(value);
         if let Some(Added { fault, .. }) = &self.added {
             // The holder can be another worker at this start, so the clause has the target's name.
             return format!("{} at {value}{}", faults::clause(fault, Role::Other), faults::size(fault));
@@ -156,19 +156,19 @@ impl Range {
     }
 
     /// Returns the value with which workers wait longest for a takeover.
-    pub(super) fn slowest(&self) -> Option<u64> {
+    pub(super) fn slowest(&self) -> Option<Span> {
         let intervals = self.before.as_ref()?.intervals().iter().filter(|interval| interval.proven);
         // The earlier a fault begins, the longer the wait until the end of the run.
-        intervals.max_by_key(|interval| interval.most.longest_takeover).map(|interval| interval.steps.0)
+        intervals.max_by_key(|interval| interval.most.longest_takeover).map(Interval::from)
     }
 
     /// Returns at most `count` values with a failure, from all parts of the range.
-    pub(super) fn failing(&self, failure: Failure, count: usize) -> Vec<u64> {
+    pub(super) fn failing(&self, failure: Failure, count: usize) -> Vec<Span> {
         let intervals = self.before.iter().flat_map(|strip| strip.intervals());
         let failing = intervals.filter(|interval| interval.proven && has(interval, failure));
-        let steps: Vec<u64> = failing.map(Interval::middle).collect();
+        let values: Vec<Span> = failing.map(Interval::middle).collect();
         let known = if failure == Failure::Damage { self.added_start() } else { None };
-        let spread = steps.iter().copied().step_by(steps.len().div_ceil(count).max(1));
+        let spread = values.iter().copied().step_by(values.len().div_ceil(count).max(1));
         known.into_iter().chain(spread).take(count).collect()
     }
 }

@@ -7,7 +7,7 @@ use scenario::{Availability, Data};
 
 use super::found::{Found, Harm, Sample};
 use super::{LockFault, LockRow, Token};
-use crate::kit::catalogue::RESTART;
+use crate::kit::catalogue::{Lengths, RESTART};
 use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
 use crate::kit::labels::faults;
 use crate::kit::outcome::Failure;
@@ -42,18 +42,24 @@ pub struct Cell {
     found: Found,
     /// The faults that every row has in this column, at their full size.
     tried: Vec<(AddedFault, Span)>,
+    /// Length of the partitions that divide the servers, if the cell has such.
+    split: Option<Span>,
 }
 
 /// Returns the document of a run. It lasts until the end of the sample.
 pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
     let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
     let duration = change("duration", span(sample.end).max(calm.scenario().ok()?.duration.0));
-    let start = span(sample.at) + sample.offset;
-    let mut document = changed(&sample.fault.alone_in(&calm, start)?.0, &[duration])?;
+    let mut document = changed(&sample.fault.alone_in(&calm, sample.at)?.0, &[duration])?;
     document
         .set("title", &format!("{}: {}", row.title(), faults::clause(&sample.fault, sample.role)))
         .ok()?;
     Some(document)
+}
+
+fn split_length(row: &LockRow) -> Option<Span> {
+    let lock = row.document.scenario().ok()?.lock;
+    (lock.nodes().len() > 1).then(|| Lengths::with_failover(row.fault, &lock))
 }
 
 impl Cell {
@@ -80,6 +86,7 @@ impl Cell {
             lacks_token: row.token == Token::Missing,
             waits_for_server: fault == LockFault::ServerFailure && row.has_one_server(),
             tried: tried.iter().map(|fault| (*fault, size(*fault))).collect(),
+            split: if fault == LockFault::Partition { split_length(row) } else { None },
             found,
         })
     }
@@ -116,7 +123,7 @@ impl Cell {
         faults::clause(fault, *role) + &if is_usual { String::new() } else { faults::size(fault) }
     }
 
-    /// If the user's own lock breaks by another fault than the one that every row has in this column, returns that fault as a
+    /// If the lock breaks by another fault than the one that every row has in this column, returns that fault as a
     /// clause: "the holder is cut off from all other hosts for 15 s".
     pub fn other_fault(&self) -> Option<String> {
         let Sample { fault, role, is_other_fault, .. } = &self.found.worst;
@@ -158,6 +165,14 @@ impl Cell {
                     ..sampled(self.scope(fault, size, size), Statement::IdleWithin(self.idle))
                 });
             }
+        }
+        if let Some(length) = self.split.filter(|_| self.is_intact()) {
+            let (_, last) = self.found.starts;
+            let scope = Scope {
+                starts: Some((Span::ZERO, span(last))),
+                ..self.scope(AddedFault::Split, length, length)
+            };
+            claims.push(sampled(scope, Statement::Never(Failure::Damage)));
         }
         claims
     }

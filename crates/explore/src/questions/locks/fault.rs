@@ -100,7 +100,7 @@ impl LockFault {
     /// Returns true for any fault of this column's kind, whatever its target and its length.
     pub(super) fn includes(self, entry: &Entry) -> bool {
         match (entry.fault.form.kind(), entry.role) {
-            (FaultKind::Pause, _) => self == Self::Pause,
+            _ if entry.fault.form.counts_as(FaultKind::Pause) => self == Self::Pause,
             (FaultKind::Delay, _) => self == Self::DelayedWrite,
             (FaultKind::Partition, _) => self == Self::Partition,
             (FaultKind::ClockJump, _) => self == Self::ClockJump,

@@ -1,7 +1,7 @@
 //! The runs that decide a cell, and their order from harmless to worst.
 
 use document::model::{Lock, Scenario, Store};
-use kernel::Span;
+use kernel::{STEP_MICROS, Span};
 use scenario::{Availability, Data, Judged};
 use serde_json::{Value, json};
 
@@ -9,6 +9,7 @@ use crate::kit::catalogue::Role;
 use crate::kit::cover::Steps;
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::outcome::violates_safety;
+use crate::kit::timed_fault::{span, steps};
 
 /// Reason for which a run is unsafe, the worst one last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -85,10 +86,8 @@ fn rounded_up(time: Span) -> Span {
 pub(super) struct Sample {
     pub(super) fault: NewFault,
     pub(super) role: Role,
-    /// Start of the fault, in steps.
-    pub(super) at: u64,
-    /// Time from that step to the start, if it lies between two.
-    pub(super) offset: Span,
+    /// Start of the fault.
+    pub(super) at: Span,
     /// True if a worker without an answer sends its write again.
     pub(super) repeats_writes: bool,
     /// True if the fault is not the one that every row has in this column.
@@ -156,16 +155,17 @@ impl Found {
 
 impl Sample {
     fn save(&self) -> Value {
-        let Self { fault, role, at, offset, repeats_writes, is_other_fault, end, badness } = self;
+        let Self { fault, role, at, repeats_writes, is_other_fault, end, badness } = self;
         let size = fault.size().unwrap_or_default();
         json!({
             "form": index(&forms(size), &fault.form),
             "on": fault.on,
+            "other_side": fault.other_side,
             "size_us": size.as_micros(),
             "length_us": fault.length.map(Span::as_micros),
             "role": index(&Role::ALL, role),
-            "at": at,
-            "offset_us": offset.as_micros(),
+            "at": steps(*at),
+            "offset_us": at.as_micros() % STEP_MICROS,
             "repeats_writes": repeats_writes,
             "is_other_fault": is_other_fault,
             "end": end,
@@ -180,16 +180,18 @@ impl Sample {
 
     fn restore(saved: &Value) -> Option<Self> {
         let time = |key: &str| number(&saved[key]).map(Span::from_micros);
-        let on = saved["on"].as_array()?.iter().map(|name| name.as_str().map(str::to_owned));
+        let names = |key: &str| -> Option<Vec<String>> {
+            saved[key].as_array()?.iter().map(|name| name.as_str().map(str::to_owned)).collect()
+        };
         Some(Self {
             fault: NewFault {
                 form: item(&forms(time("size_us")?), &saved["form"])?,
-                on: on.collect::<Option<_>>()?,
+                on: names("on")?,
+                other_side: names("other_side").unwrap_or_default(),
                 length: time("length_us"),
             },
             role: item(&Role::ALL, &saved["role"])?,
-            at: number(&saved["at"])?,
-            offset: time("offset_us").unwrap_or_default(),
+            at: span(number(&saved["at"])?) + time("offset_us").unwrap_or_default(),
             repeats_writes: saved["repeats_writes"].as_bool()?,
             is_other_fault: saved["is_other_fault"].as_bool()?,
             end: number(&saved["end"])?,
@@ -205,7 +207,7 @@ impl Sample {
 }
 
 /// Returns the forms that a table has, for a fault of this size.
-const fn forms(size: Span) -> [Form; 10] {
+const fn forms(size: Span) -> [Form; 12] {
     [
         Form::Pause,
         Form::PauseBeforeSend,
@@ -217,6 +219,8 @@ const fn forms(size: Span) -> [Form; 10] {
         Form::Failover,
         Form::Jump(size.display_micros()),
         Form::Jump(-size.display_micros()),
+        Form::Split,
+        Form::SharedHostSuspension,
     ]
 }
 

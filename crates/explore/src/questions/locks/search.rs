@@ -1,7 +1,8 @@
 //! Searches the starts and the sizes of one fault for the worst run of one lock.
 //!
 //! A [tour](crate::kit::tour) of the column's faults gives the idle times. Unless it finds damage, the
-//! [probes](crate::kit::probe) try other lengths. The user's own lock then gets all other faults of that kind.
+//! [probes](crate::kit::probe) try other lengths, and the holder is hit together with a server.
+//! The user's own lock then gets all other faults of that kind.
 
 use std::sync::Arc;
 
@@ -30,6 +31,8 @@ const COST: u64 = 600_000;
 /// That least number, for each fault and its limits for all faults together.
 const RUNS_PER_FAULT: u64 = 16;
 const RUNS_MIN: (u64, u64) = (24, 48);
+/// Number of starts of each fault that hits the holder together with a server.
+const JOINT_STARTS: u64 = 8;
 /// Least and most starts of each further fault of the user's own lock, and the steps that all of them should take.
 const OWN_STARTS: (u64, u64) = (2, 24);
 const OWN_COST: u64 = 1_000_000;
@@ -143,12 +146,14 @@ impl Column<'_> {
     fn search(&mut self, runner: &mut Runner) -> Step<()> {
         let begun = runner.spent;
         self.tour(runner, Self::common)?;
-        self.hold_back_release(runner)?;
         if self.row.is_own() {
             self.tour(runner, Self::of_further_holders)?;
         }
         if !self.is_decided() {
             self.probe(runner)?;
+        }
+        if !self.is_decided() {
+            self.try_joint_faults(runner)?;
         }
         if !self.is_decided() && self.row.is_own() {
             self.try_all_targets(runner)?;
@@ -188,7 +193,7 @@ impl Column<'_> {
             let longest = self.found.as_ref().map_or(Span::ZERO, |found| found.idlest.badness.idle.length);
             let is_idler_at_an_end = region.extremes(judged.longest_idle).1.as_micros() > longest.as_micros();
             if is_idler_at_an_end && !judged.ends_idle {
-                for end in [at + region.after, at - region.before] {
+                for end in [at + span(region.after), at.saturating_sub(span(region.before))] {
                     if let Some(other) = tour.again(runner, &visit, end)? {
                         self.add(&tour, &other);
                     }
@@ -198,15 +203,19 @@ impl Column<'_> {
         Ok(())
     }
 
-    /// A lock whose work is done stays taken if only its release is lost. On a fast network, no start of a tour does that.
-    fn hold_back_release(&mut self, runner: &mut Runner) -> Step<()> {
-        for entry in self.common().iter().filter(|entry| entry.role == Role::Holder) {
-            let Some(instant) = entry.starts.before_release else { continue };
-            let start = instant.since(SimTime::ZERO);
-            let scenario = || entry.fault.alone_in(&self.survey.calm, start)?.0.scenario().ok();
-            let Some(judged) = runner.settle(&scenario)? else { continue };
-            let sample = self.sample(Hit::of(entry, steps(start), judged), false);
-            self.add_sample(entry, Sample { offset: start.saturating_sub(span(sample.at)), ..sample });
+    /// Tries the faults of the column's kind that hit a worker together with a server.
+    fn try_joint_faults(&mut self, runner: &mut Runner) -> Step<()> {
+        let is_chosen = |entry: &Entry| {
+            entry.fault.form.is_joint()
+                && entry.is_long
+                && entry.role != Role::Worker
+                && self.fault.includes(entry)
+        };
+        let mut tour =
+            Tour::new(runner, &self.survey.calm, &|| self.survey.chosen(&is_chosen), During::Scenario)?;
+        for _ in 0..JOINT_STARTS * tour.count() {
+            let Some(visit) = tour.next(runner)? else { break };
+            self.add_if_worse(Hit::of(tour.entry(&visit), visit.at, visit.judged), false);
         }
         Ok(())
     }
@@ -258,7 +267,6 @@ impl Column<'_> {
             fault,
             role,
             at,
-            offset: Span::ZERO,
             repeats_writes,
             is_other_fault: false,
             end,
@@ -268,10 +276,7 @@ impl Column<'_> {
 
     fn add(&mut self, tour: &Tour, visit: &Visit) {
         let entry = tour.entry(visit);
-        self.add_sample(entry, self.sample(Hit::of(entry, visit.at, visit.judged), false));
-    }
-
-    fn add_sample(&mut self, entry: &Entry, sample: Sample) {
+        let sample = self.sample(Hit::of(entry, visit.at, visit.judged), false);
         let one = Found {
             availability: sample.badness.availability,
             worst: sample.clone(),
@@ -299,7 +304,8 @@ impl Column<'_> {
 
     /// Adds a run with another fault than those whose idle times the cell has, if it does more harm.
     fn add_if_worse(&mut self, hit: Hit, repeats_writes: bool) {
-        let is_other_fault = self.row.is_own() && !self.common().iter().any(|entry| is_like(entry, &hit));
+        let can_differ = self.row.is_own() || hit.fault.form.is_joint();
+        let is_other_fault = can_differ && !self.common().iter().any(|entry| is_like(entry, &hit));
         let sample = Sample { is_other_fault, ..self.sample(hit, repeats_writes) };
         if let Some(found) = &mut self.found
             && sample.badness.harm > found.worst.badness.harm

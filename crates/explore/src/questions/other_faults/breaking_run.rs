@@ -65,7 +65,7 @@ impl BreakingRun {
     /// Moves a fault to one of its harmful `starts`.
     pub(super) fn moved(document: &Document, fault: &Fault, starts: &Interval) -> Option<Self> {
         let (first, last) = starts.steps;
-        let at = span(roundest(first, last));
+        let at = if starts.is_between_steps() { starts.from() } else { span(roundest(first, last)) };
         let document = damaged(document, vec![change(&Path::fault(fault.id(), FaultKey::AT), at)])?;
         Some(Self { document, difference: Difference::Start(fault.clone(), at), is_unsafe: true })
     }

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
+use crate::kit::new_fault::Form;
 use crate::kit::snapshots;
 use crate::kit::strip::StripSearch;
 use crate::kit::vary::Vary;
@@ -35,7 +36,7 @@ enum Stage {
     Holders(Box<SafetySearch>),
     /// The document's own run, continued until it has settled.
     LongerRun,
-    /// Single clock skews and failovers.
+    /// Single clock skews and failovers, and the faults that hit a worker together with a server.
     Singles(Box<CounterexampleSearch>),
     /// Other starts of the document's faults, the next one last.
     Starts(Vec<(Fault, StripSearch)>),
@@ -227,8 +228,13 @@ impl OtherFaultSearch {
             return None;
         }
         let kinds = self.single_kinds();
-        let bounds = Bounds { faults: 1, budget: RUNS_PER_KIND * kinds.len() as u64, kinds };
-        let search = CounterexampleSearch::new(&self.document, bounds).ok()?;
+        let budget = RUNS_PER_KIND * kinds.len() as u64;
+        let bounds =
+            Bounds { faults: 1, budget, kinds: [HOLDER_FAULTS.as_slice(), &SKEWS_AND_FAILOVERS].concat() };
+        // The first stage hits only workers.
+        let is_wanted = |form: Form| form.is_joint() || form.is_among(&kinds);
+        let search =
+            CounterexampleSearch::among(&self.document, bounds, Sought::AnyViolation, &is_wanted).ok()?;
         Some(Stage::Singles(Box::new(search.with_budget(STAGE_STEPS))))
     }
 

@@ -9,7 +9,6 @@ use scenario::facts::{Facts, WriteKind};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
 use crate::kit::search::STEPS_MAX;
-use crate::kit::timed_fault::span;
 use crate::kit::violation::Sought;
 use crate::questions::counterexample::{Bounds, CounterexampleSearch, SearchAnswer, SearchEnd};
 
@@ -105,7 +104,7 @@ impl RepairSearch {
             (entry.role, entry.fault.form, entry.fault.length) == (Role::Holder, Form::Crash, None)
         };
         for Entry { fault, starts, .. } in search.survey().entries.iter().filter(is_death) {
-            for (crashed, id) in starts.all().take(CRASHES).filter_map(|at| fault.alone_in(&calm, span(at))) {
+            for (crashed, id) in starts.all().take(CRASHES).filter_map(|at| fault.alone_in(&calm, at)) {
                 let (run, facts) = Trial::new(&crashed.scenario()?).settle_with_facts();
                 attempt.idle_after_crash = attempt.idle_after_crash.max(run.longest_idle);
                 if customers_charged(&facts) < Attempt::CUSTOMERS {

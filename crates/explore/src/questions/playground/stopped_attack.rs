@@ -9,7 +9,6 @@ use super::RepairCard;
 use super::repair::customer;
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
-use crate::kit::timed_fault::span;
 
 /// Number of starts that are tried for each pause.
 const STARTS: usize = 8;
@@ -29,7 +28,7 @@ pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, St
     kernel::order::by_key(&mut pauses, |entry| (entry.role != preferred, entry.fault.length));
     for Entry { fault, starts, .. } in pauses {
         for start in starts.all().take(STARTS) {
-            let Some((mut attacked, id)) = fault.alone_in(calm, span(start)) else { continue };
+            let Some((mut attacked, id)) = fault.alone_in(calm, start) else { continue };
             let (settled, facts) = Trial::new(&attacked.scenario().ok()?).settle_with_facts();
             if !has_stopped_charge(&facts) {
                 continue;

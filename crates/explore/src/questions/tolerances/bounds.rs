@@ -46,11 +46,19 @@ fn gives_up_after(configuration: &Configuration) -> Option<Span> {
 }
 
 /// Returns the longest job that surely ends within the lease, if a longer one is survived by luck: a record stays
-/// until the candidate replaces it.
+/// until the candidate replaces it, and a session can be new at the grant.
 pub(super) fn longest_job(Experiment { configuration, figure, .. }: &Experiment) -> Option<Span> {
-    let is_record = configuration.scenario.lock.kind().shape == Shape::SingleRecord;
-    let lease =
-        configuration.lease().filter(|_| *figure == Figure::Job && is_record && !configuration.renews())?;
+    if *figure != Figure::Job {
+        return None;
+    }
+    let (client, shape) = (configuration.client(), configuration.scenario.lock.kind().shape);
+    let stops_before_renewal =
+        client.renews && client.gives_up_after().is_some_and(|stop| stop <= client.every);
+    if stops_before_renewal && matches!(shape, Shape::ReplicatedLog { .. }) {
+        // A session runs while its worker waits, so the grant can come just before the stop time.
+        return Some(Span::ZERO);
+    }
+    let lease = configuration.lease().filter(|_| shape == Shape::SingleRecord && !configuration.renews())?;
     Some(lease.saturating_sub(configuration.round_trip().times(2)))
 }
 

@@ -16,7 +16,6 @@ use crate::kit::probe::{self, Depth};
 use crate::kit::runner::{Runner, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::survey::{Hit, Survey};
-use crate::kit::timed_fault::span;
 use crate::kit::trial::{changed, with_step};
 
 /// Most work of one probe, and the steps of a figure after which no further probe begins.
@@ -69,7 +68,7 @@ impl Experiment {
         };
         let Hit { fault, at, judged, .. } = self.finish(Task::new(PROBE, None, Arc::new(body)))?;
         let worker = self.configuration.scenario.worker.iter().position(|one| one.name == fault.on[0])?;
-        let own = Own { variant: 0, worker, at: span(at).as_micros(), until: judged.end.as_micros() };
+        let own = Own { variant: 0, worker, at: at.as_micros(), until: judged.end.as_micros() };
         let target = OWN_CLOCK_FORWARD + u64::from(matches!(fault.form, Form::Jump(..0)));
         Some(Probe { size: millis(fault.size()?), target, own: Some(own), ..Probe::FIRST })
     }
@@ -87,7 +86,7 @@ impl Experiment {
                 skip_invalid(with_step(&moved, &probe.fault.span(), size))?.scenario().ok()
             };
             let Some(run) = runner.settle(&scenario)? else { return Ok(()) };
-            let (at, until) = (span(start).as_micros(), run.end.since(SimTime::ZERO).as_micros());
+            let (at, until) = (start.as_micros(), run.end.since(SimTime::ZERO).as_micros());
             let target = u64::from(probe.kind() == HolderFault::PauseBeforeSend);
             *found = Some(Probe {
                 size,

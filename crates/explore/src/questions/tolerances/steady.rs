@@ -100,7 +100,7 @@ impl Steady {
         let (renewal, period) =
             late.map_or((renewal, period), |first| (acquired, first.saturating_sub(acquired).max(2)));
         let servers = configuration.scenario.lock.nodes().to_vec();
-        NewFault { form: Form::Crash, on: servers, length: Some(span(1)) }
+        NewFault { form: Form::Crash, on: servers, other_side: Vec::new(), length: Some(span(1)) }
             .add_to(&mut small, span(acquired))?;
         Ok(Self {
             before_grant: millis(belief.from.since(SimTime::ZERO).saturating_sub(Span::from_micros(1))),

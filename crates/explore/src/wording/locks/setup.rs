@@ -122,7 +122,7 @@ impl LockRow {
             Lock::Redis(_) => "Nothing is on disk, as by default.",
             Lock::Redlock(_) => "Each write is on disk. Assumes that a majority of the clocks do not jump.",
             Lock::Zookeeper(_) if !has_library => {
-                "The holder stops before its session can expire, unlike Curator."
+                "The holder counts its session from the last answered ping, unlike Curator."
             }
             Lock::PostgresRow(_) => "No standby; an asynchronous one could lose a grant.",
             Lock::Kubernetes(_) => "The model has no second API server.",
