@@ -9,7 +9,7 @@ use scenario::Run;
 use scenario::facts::{Belief, Loss};
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
-use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, round_trip, size};
+use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, round_trip, size, split};
 use super::excuse::Excuse;
 use super::judge::{holders, lost_at, takeover};
 use super::refuter::{Refutation, Refuter};
@@ -129,6 +129,10 @@ impl Cast {
                 format!(r#"kind = "pause", on = "{holder}", point = "{}"{length}"#, pause_point(rng))
             }
             AddedFault::Partition => cut(holder, "silent"),
+            AddedFault::Split => {
+                let [from, to] = split(rng, &self.scenario);
+                format!(r#"kind = "partition", from = {from:?}, to = {to:?}{length}"#)
+            }
             AddedFault::OutageRefused => cut(clients, "refused"),
             AddedFault::OutageSilent => cut(clients, "silent"),
             AddedFault::Latency => {

@@ -3,7 +3,10 @@
 use document::Document;
 use fencepost_tests::documents::in_folder;
 
+use super::draft::{Draft, text};
+use super::draw::{network_delay, one_in};
 use super::generated;
+use crate::sampling;
 
 /// A document with a name such as `presets/redis`.
 pub(super) type Named = (String, Document);
@@ -39,4 +42,16 @@ pub(super) fn generated_name(seed: u64) -> String {
 
 pub(super) fn generated(seeds: impl Iterator<Item = u64>) -> Vec<Named> {
     seeds.map(|seed| (generated_name(seed), generated::document(seed))).collect()
+}
+
+/// Gives every second document another network. The delay depends only on the seed and the name, to which it is added.
+pub(super) fn on_drawn_network((name, document): Named) -> Named {
+    let rng =
+        &mut sampling::rng(name.bytes().fold(0, |hash: u64, byte| hash.wrapping_mul(31) ^ u64::from(byte)));
+    let (delay, mut draft) = (text(network_delay(rng)), Draft::of(&document));
+    if one_in(rng, 2) && draft.try_set("network.delay", &delay) {
+        (format!("{name}-{delay}"), draft.document)
+    } else {
+        (name, document)
+    }
 }

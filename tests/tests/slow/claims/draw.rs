@@ -1,7 +1,8 @@
 //! Random choices that prefer the values at which claims tend to fail.
 
+use document::model::Scenario;
 use explore::Extent;
-use kernel::Rng;
+use kernel::{RecordKind, Rng};
 use scenario::Run;
 use scenario::facts::{Belief, IncidentKind};
 
@@ -63,10 +64,42 @@ pub(super) fn during_acquisition(rng: &mut Rng, run: &Run, belief: &Belief, part
     }
 }
 
+/// Returns an instant between two inputs of a holder. Each pair is equally likely, however close its inputs are.
+fn between_inputs(rng: &mut Rng, run: &Run, belief: &Belief) -> Micros {
+    let (from, until) = (micros(belief.from), held_until(run, belief));
+    let own = run.trace.records().iter().filter(|record| record.process == belief.worker);
+    let inputs =
+        own.filter(|record| matches!(record.what, RecordKind::Input(_))).map(|record| micros(record.at));
+    let mut inputs: Vec<_> = inputs.filter(|at| (from..=until).contains(at)).collect();
+    inputs.dedup();
+    let pairs: Vec<_> = inputs.windows(2).collect();
+    pick(rng, &pairs).map_or(from, |pair| between(rng, pair[0] + 1, pair[1]))
+}
+
+/// Returns a delay from 20 µs to 50 ms. Each order of magnitude is about equally likely.
+pub(super) fn network_delay(rng: &mut Rng) -> Micros {
+    let (least, most) = *pick(rng, &[(20, 100), (100, 1_000), (1_000, 10_000), (10_000, 50_000)]).unwrap();
+    between(rng, least, most)
+}
+
+/// Returns the two sides of a partition. A store can also stay within reach of both.
+pub(super) fn split(rng: &mut Rng, scenario: &Scenario) -> [Vec<String>; 2] {
+    let mut names = scenario.lock.nodes().to_vec();
+    names.extend(scenario.worker.iter().map(|worker| worker.host.clone().unwrap_or(worker.name.clone())));
+    names.extend(scenario.store.iter().filter(|_| one_in(rng, 3)).map(|store| store.name.clone()));
+    names.sort();
+    names.dedup();
+    let (one, other) = names.into_iter().partition(|_| one_in(rng, 2));
+    [one, other]
+}
+
 /// Returns an instant at which a worker holds a lock. Most are next to a renewal, a check, a write or the release.
 pub(super) fn instant(rng: &mut Rng, run: &Run, belief: &Belief) -> Micros {
     let (facts, from, until) = (&run.facts, micros(belief.from), held_until(run, belief));
     let trip = round_trip(run);
+    if one_in(rng, 3) {
+        return between_inputs(rng, run, belief);
+    }
     let marks: Vec<_> = match rng.below(3) {
         0 => belief.stops.iter().flat_map(|stop| [stop.sent, stop.set]).collect(),
         1 => {

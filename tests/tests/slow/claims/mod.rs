@@ -34,6 +34,7 @@ pub(crate) mod judge;
 mod own_values;
 mod refuter;
 mod report;
+mod textbook;
 
 use std::ops::Range;
 use std::path::Path;
@@ -148,6 +149,7 @@ fn all(mut documents: Vec<Named>) {
     }
     documents
         .retain(|(name, _)| names.as_ref().is_none_or(|names| names.iter().any(|part| name.contains(part))));
+    let documents: Vec<Named> = documents.into_iter().map(documents::on_drawn_network).collect();
     let is_narrowed = names.is_some() || commands.is_some();
     let commands =
         commands.as_ref().map_or(COMMANDS.to_vec(), |all| all.iter().map(String::as_str).collect());
@@ -214,6 +216,21 @@ fn the_idle_time_of_a_cell_covers_every_holder() {
 fn the_idle_time_of_a_cell_covers_a_lost_release() {
     let story = fencepost_tests::case("redis", None).document;
     assert_eq!(idle_time(&story, "postgres-row", LockFault::DelayedWrite), Span::from_millis(9_700));
+}
+
+/// B polls at random intervals. It takes longest after the renewal at 26 s.
+#[test]
+fn the_idle_time_of_a_cell_covers_the_worst_polls() {
+    let preset = explore::preset("kube-controller-manager").unwrap();
+    assert!(idle_time(&preset, "own", LockFault::DelayedWrite) >= Span::from_millis(10_743));
+}
+
+/// The stop time comes before the renewal, so a worker that has waited can lose the lock at once.
+#[test]
+fn no_job_is_short_enough_for_a_session_that_is_nearly_over() {
+    let document = generated::document(100_103_000_335);
+    let sheet = ToleranceSearch::of_figures(&document, &[Figure::Job], Effort::Full).unwrap().finish();
+    assert_eq!(sheet.figures[0].limit, Limit::At(explore::Extent::Time(Span::ZERO)));
 }
 
 fn idle_time(document: &document::Document, lock: &str, fault: LockFault) -> Span {

@@ -65,7 +65,7 @@ impl Refuter<'_> {
                 _ => instant(rng, &calm, belief),
             });
             let aimed = aimed.filter(|at| (first..=last).contains(at));
-            let at = aimed.map_or(even, |at| in_steps(at, first));
+            let at = aimed.unwrap_or(even);
             let mut draft = subject.lasting(at).with(&path("at"), &text(at));
             if let Some((least, most)) = limit.or(sizes) {
                 let length = if is_share { between(rng, least, most) } else { size(rng, (least, most)) };
