@@ -17,8 +17,8 @@ use crate::plain_words::has_no_keys;
 use crate::playground::is_at_goal;
 use crate::site::Site;
 
-const RELEASES: [&str; 8] =
-    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0"];
+const RELEASES: [&str; 9] =
+    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0", "3a7c049d"];
 /// Number of the first releases, which stored one document instead of a list.
 const WITHOUT_LIST: usize = 4;
 /// Beginning of the key of a scenario in the list.
@@ -282,6 +282,23 @@ fn the_way_through_the_chapters_continues() {
         editor_has(&page, "the saved goal", &text(&entries(&saved)[&saved["fencepost-start"]]["text"])).await;
         page.click("#playground-on").await;
         page.element(".places > [value='3'][aria-current]").await;
+    });
+}
+
+/// The state is that of one visit that finished the first chapter, and then dragged its pause until the run was continued.
+#[test]
+fn a_continued_run_keeps_its_duration_and_the_chapters_their_progress() {
+    in_browser("released-continued", Site::of(dist()), async |page| {
+        let saved = state("3a7c049d", "local-storage.json");
+        let id = &saved["fencepost-start"];
+        let entry = &entries(&saved)[id];
+        load(&page, &saved).await;
+        shows_entry(&page, entry).await;
+        let shown = Document::parse(&page.value("#document").await).expect("the text is valid");
+        assert_eq!(shown.get("duration").as_deref(), Some("46s"));
+        assert_eq!(page.attrs(".places > .done", "value").await, ["1"]);
+        keeps_progress(&page, &saved).await;
+        opens_whole(&page, id, entry).await;
     });
 }
 

@@ -260,6 +260,7 @@ programs! {
     cards_of_7034d8b4 "7034d8b4/programs/cards.rs",
     chapters_of_f4262545 "f4262545/programs/chapters.rs",
     bands_of_0562c3a0 "0562c3a0/programs/bands.rs",
+    paths_of_3a7c049d "3a7c049d/programs/paths.rs",
 }
 
 #[test]
