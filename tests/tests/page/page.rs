@@ -187,8 +187,13 @@ impl Page {
         self.stands_still().await;
     }
 
-    /// Waits until the picture has followed the latest edit. Its transition can begin a frame after that.
+    /// Waits until the picture has followed the latest edit. Keys hold it for a moment, and its transition begins after
+    /// that. A pointer holds it until the test lets go, and the banner is busy meanwhile.
     pub(crate) async fn stands_still(&self) {
+        let script = "const figures = [...document.querySelectorAll('fence-post')].map(e => e.shadowRoot);
+            return [document, ...figures].every(root =>
+                !root?.querySelector('.stage.held') || root.querySelector('.verdict-lines[aria-busy=true]'))";
+        self.shown("the end of a hold by keys", script).await;
         wait_two_frames(self).await;
         self.has_no_stage(".gliding").await;
     }

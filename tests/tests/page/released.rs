@@ -132,7 +132,7 @@ async fn has_history(page: &Page, revisions: &[Value]) {
         let [change, sentence] = &row[..] else { panic!("{row:?}") };
         assert_eq!(*sentence, text(&revision["sentence"]));
         // The page derives the description of the change from the stored texts.
-        assert_eq!(change == "Original", revision["change"] == "Original");
+        assert_eq!(change == "Original", revision["from"].is_null());
         assert_eq!(change == "No value changed", revision["change"] == "no change", "{revision}");
     }
     has_no_keys(page, "#tries").await;
