@@ -31,7 +31,7 @@ pub struct Cell {
     pub needs_no_fault: bool,
     /// The run that is worst for the data. Of several, the one with the worst availability.
     pub run: Document,
-    /// The run in which nobody works for `idle`, if `run` has a shorter time.
+    /// The run in which nobody works for `idle`, if `run` has another time.
     pub idle_run: Option<Document>,
     /// Number of simulations with a fault.
     pub runs: u64,
@@ -81,7 +81,7 @@ impl Cell {
             is_endless: idle.is_endless,
             needs_no_fault: found.needs_no_fault,
             run: document_of(row, worst)?,
-            idle_run: if worst.badness.idle.length < idle.length { document_of(row, idlest) } else { None },
+            idle_run: if worst.badness.idle.length != idle.length { document_of(row, idlest) } else { None },
             runs: found.runs,
             lacks_token: row.token == Token::Missing,
             waits_for_server: fault == LockFault::ServerFailure && row.has_one_server(),

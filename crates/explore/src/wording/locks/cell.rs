@@ -109,6 +109,8 @@ impl Cell {
             format!("The workers wait for the only server, so nobody works for up to {idle}")
         } else if self.idle == Span::ZERO {
             "The work is not interrupted".to_owned()
+        } else if self.shown_idle() > self.idle {
+            format!("With the column's own fault, nobody works for up to {idle}")
         } else if self.idle_run.is_none() {
             format!("Nobody works for up to {idle}")
         } else {
