@@ -14,7 +14,8 @@ pub(super) fn once(context: &Context<'_>) -> Result<()> {
 
 /// Runs all scenarios, workers and code samples.
 pub(super) fn all(context: &Context<'_>) -> Result<()> {
-    let wanted = ["tools", "go", "etcd-3.4", "redis-8", "postgresql-18", "patroni", "debian", "debian-13"];
+    let wanted =
+        ["tools", "go", "etcd-3.4", "redis-6", "redis-8", "postgresql-18", "patroni", "debian", "debian-13"];
     servers::install(context.project, &wanted)?;
     // The servers should not slow each other down.
     test(context, &["--test", "live", "--", "--test-threads=3"])
