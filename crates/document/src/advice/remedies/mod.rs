@@ -34,7 +34,7 @@ use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
-use crate::base::{LockKey, Owner, Path, Problem, WorkerKey};
+use crate::base::{LockKey, Problem, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
@@ -143,9 +143,7 @@ impl Document {
     }
 
     /// Returns true if a worker states a key itself, or inherits it from one that does.
-    pub fn states(&self, scenario: &Scenario, worker: &Worker, key: &str) -> bool {
-        let parent = || scenario.worker.iter().find(|parent| worker.extends.as_ref() == Some(&parent.name));
-        self.at(&Path::new(Owner::Worker, &worker.name, key)).is_some()
-            || parent().is_some_and(|parent| self.states(scenario, parent, key))
+    pub fn states(&self, _scenario: &Scenario, worker: &Worker, key: &str) -> bool {
+        self.stated_at(&worker.name, key).is_some()
     }
 }
