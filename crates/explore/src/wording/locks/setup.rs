@@ -120,9 +120,9 @@ impl LockRow {
                 ));
             }
             Lock::Redis(_) => "Nothing is on disk, as by default.",
-            Lock::Redlock(_) => "Each write is on disk. Assumes that a majority of the clocks do not jump.",
+            Lock::Redlock(_) => "Each write is on disk. Assumes that most clocks do not jump.",
             Lock::Zookeeper(_) if !has_library => {
-                "The holder counts its session from the last answered ping, unlike Curator."
+                "Unlike Curator, the holder counts from its last answered ping."
             }
             Lock::PostgresRow(_) => "No standby; an asynchronous one could lose a grant.",
             Lock::Kubernetes(_) => "The model has no second API server.",
