@@ -324,7 +324,7 @@ catalogue! {
     ReleaseAfterWork Correction Any "release",
         "a release whenever the work ends", "release the lock whenever the work ends";
     LimitRenewals Duration Takeover "renew",
-        "renewals that end after {duration}", "stop renewing after {duration}";
+        "a maximum run time of {duration}", "set a maximum run time of {duration}";
     FixedLease Addition Takeover "renew",
         "a lease that is not renewed", "do not renew the lease";
     UniqueKey Protection Any "store",
@@ -337,6 +337,8 @@ catalogue! {
     WriteOnLockConnection Protection Data "store",
         "writes on the lock's own connection, if {stores} is in the lock's database",
         "if {stores} is in the lock's database, write on the lock's own connection";
+    GiveUpLater Correction KeepOnly "deadline",
+        "workers that try to renew until their lease ends", "try to renew until the lease ends";
 }
 
 impl RemedyKind {

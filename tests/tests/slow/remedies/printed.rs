@@ -202,7 +202,9 @@ fn a_preset_gets_no_duration_that_its_product_cannot_set() {
             if remedy.kind.role() == Role::Duration
                 && !remedy.changes.iter().any(|change| is_of_work(&change.path))
             {
-                assert!(!remedy.texts.is_empty(), "{name}: {}", remedy.phrase);
+                // The user's own code can end a job.
+                let is_own_code = (remedy.kind, remedy.sort) == (RemedyKind::LimitRenewals, Sort::CodeChange);
+                assert!(is_own_code || !remedy.texts.is_empty(), "{name}: {}", remedy.phrase);
             }
         }
     }

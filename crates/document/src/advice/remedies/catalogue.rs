@@ -31,7 +31,7 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | NoHealthCheck | MinReplicas => settings::risks,
         TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
         OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
-        | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease => settings::worker,
+        | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease | GiveUpLater => settings::worker,
         IdempotencyKeys
         | Fence
         | PutIfAbsent

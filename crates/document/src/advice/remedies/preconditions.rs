@@ -30,6 +30,9 @@ impl RemedyKind {
                 "Stop all workers for the switch: the new lock does not exclude those with the old code."
             }
             Self::LongerRetention => "The provider must let you choose how long it keeps its keys.",
+            Self::LimitRenewals => {
+                "The renewals must end after that time. If the library has no such limit, end the whole program, for example with `timeout`."
+            }
             Self::KeepFence => "No write may be more than a day late.",
             Self::TransactionScope => {
                 "Take the lock after BEGIN, or it ends at once. All the work must come before COMMIT."

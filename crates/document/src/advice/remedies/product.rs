@@ -42,7 +42,9 @@ pub(super) fn fit(kind: RemedyKind, edits: &mut Edits<'_>) -> Result<Fitted, Ref
     };
     let is_main = |known: &&SettingValue| edits.has_changed(known.setting.key);
     let main = changed.iter().find(is_main).map(|known| known.setting).filter(|_| kind != RemedyKind::Renew);
-    if has_durations
+    // The user's own code can end a job, whatever its library offers.
+    let needs_setting = has_durations && kind != RemedyKind::LimitRenewals;
+    if needs_setting
         && main.is_none()
         && named.is_none()
         && client.is_some_and(|client| client.worker.client.is_some())

@@ -202,12 +202,21 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let every = text(rounded_down(client.ttl.scaled(1, 100)).max(Span::from_secs(1)));
             (client.worker.wait == Some(Wait::Skip)).then(|| format!("{{ poll = \"{every}\" }}"))
         }),
+        Kind::GiveUpLater => edits.workers(WorkerKey::RENEW_GIVE_UP, "stop-time", &gives_up_early),
         Kind::StopAtFirstError => edits.workers(WorkerKey::RENEW_GIVE_UP, "first-error", &|client| {
             client.renews && client.give_up != GiveUp::FirstError
         }),
         _ => return None,
     }
     Some(())
+}
+
+/// Returns true if a worker's own code gives up while half of its lease is left. A later deadline is a safety margin, and a
+/// library has a setting for it.
+fn gives_up_early(client: &Client<'_>) -> bool {
+    let GiveUp::After(after) = client.give_up else { return false };
+    let is_own_code = client.worker.client.is_none() && !matches!(client.scenario.lock, Lock::Kubernetes(_));
+    is_own_code && client.renews && after.0.times(2) <= client.expires_after
 }
 
 /// Changes the identity or the address of each worker that shares it with an earlier one.
