@@ -536,7 +536,49 @@ export interface Fixes {
   evidence?: Evidence;
   /** The answers as data. */
   claims?: Claim[];
+  table?: FixTable;
 }
+
+/** The remedies against faults. */
+export interface FixTable {
+  /** Names of the columns that tell something, in order. `notes` has the result of the others. */
+  columns: string[];
+  /** The scenario as it is, and then at most six remedies. Empty if there is nothing to repair. */
+  rows: FixTableRow[];
+  /** Sentences about the other columns, and about the assumptions of the cells that hold. */
+  notes: string[];
+}
+
+export interface FixTableRow {
+  /** Index into `fixes`; null for the scenario as it is. */
+  fix: number | null;
+  title: string;
+  /** For a longer duration, the length of the scenario's own fault up to which the failure is gone. */
+  reach_us: number | null;
+  /** By column: `this-run`, `own-fault`, the faults of `compare`, and `own-retry`. */
+  cells: Record<string, FixCell>;
+}
+
+/** One remedy against one fault. */
+export interface FixCell {
+  result: CellResult;
+  /** The failure that `result` is about. */
+  failure: FailureKind;
+  /** The effect on the data, as in `compare`. */
+  data: DataState;
+  /** True if a run has damage, or two workers at once without a store. A lost grant alone does not count. */
+  unsafe: boolean;
+  at_risk: boolean;
+  /** True if the result is worse than in the first row. */
+  new: boolean;
+  text: string;
+  /** Changes that give the cell's run, with those of the remedy. Null if the cell was not tried. */
+  set: Record<string, string> | null;
+  /** The part of the page's address that opens that run. */
+  link: string | null;
+}
+
+export type CellResult = "holds" | "at-risk" | "reduced" | "fails" | "unknown" | (string & {});
 
 /** How well the model of the workers' product is known. */
 export interface Evidence {
@@ -592,7 +634,7 @@ export interface Fix {
   removes: boolean;
   /** Its effect in words. */
   text: string;
-  /** Faults that defeat it, from a short search. Apply their `set` after that of the change. */
+  /** The runs of its cells that fail, also if it has no row in the table. Apply their `set` after that of the change. */
   still_breaks: FailedRun[];
   /** What to do, as a heading: "Add a fence at ledger". */
   action?: string;

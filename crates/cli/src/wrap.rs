@@ -44,6 +44,11 @@ impl Wrap {
         }
     }
 
+    /// Returns a limit in columns, whatever the output.
+    pub(crate) fn to(limit: usize) -> Self {
+        Self { limit, length: display_width }
+    }
+
     /// Returns the width of the terminal, or no limit if standard error goes to a pipe.
     pub(crate) fn for_standard_error() -> Self {
         let limit = if io::stderr().is_terminal() { columns() } else { usize::MAX };

@@ -44,7 +44,10 @@ pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
     SearchResult, SearchScope,
 };
-pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Purpose, Shares};
+pub use questions::fixes::{
+    CellResult, Cost, FailedRun, Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Origin,
+    Purpose, Shares,
+};
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };

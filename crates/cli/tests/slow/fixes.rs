@@ -102,23 +102,30 @@ fn wrong_bounds_are_explained() {
 }
 
 #[test]
-fn the_summary_has_the_best_remedy_of_each_purpose_in_150_words_and_the_table_has_all() {
+fn the_summary_has_the_table_within_80_columns_and_the_options_of_each_row() {
     for story in ["redis", "message-processed-twice", "leader-election-lost"] {
         let summary = good(&["fix", story, "--format", "summary"]);
         let report = json(&good(&["fix", story, "--json"]));
-        let all = report["fixes"].as_array().expect("a list");
-        let purposes =
-            ["prevent", "protect"].iter().filter(|purpose| all.iter().any(|fix| fix["purpose"] == **purpose));
-        assert_eq!(summary.matches("\n   --set ").count(), purposes.count(), "{summary}");
-        let shown = |purpose: &str| all.iter().filter(|fix| fix["purpose"] == purpose).count().min(3);
-        assert_eq!(summary.matches("\n * ").count(), shown("prevent") + shown("protect"), "{summary}");
-        let parts = summary.split("\n * ").map(|part| part.split("\n\n").next().unwrap());
-        let (others, first): (Vec<_>, Vec<_>) = parts.partition(|part| part.starts_with("Or: "));
-        assert!(others.iter().all(|other| other.lines().count() == 2), "each has its limit: {summary}");
-        // The precondition, the code and the options follow the four lines of a remedy.
-        let names = others.iter().flat_map(|other| other.lines().take(1));
-        let answer = first.iter().flat_map(|part| part.lines().take(4)).chain(names);
-        assert!(answer.flat_map(str::split_whitespace).count() <= 150, "{summary}");
+        let (rows, columns) =
+            (report["table"]["rows"].as_array().unwrap(), report["table"]["columns"].as_array().unwrap());
+        assert!(rows[0]["fix"].is_null() && (2..=7).contains(&rows.len()), "{summary}");
+        let lines: Vec<&str> =
+            summary.lines().filter(|line| line.contains(['✓', '✗'])).take(rows.len()).collect();
+        assert_eq!(lines.len(), rows.len(), "{summary}");
+        for (row, line) in rows.iter().zip(lines) {
+            assert!(line.chars().count() <= 80, "{summary}");
+            let fails = |column: &&Value| row["cells"][column.as_str().unwrap()]["result"] == "fails";
+            assert_eq!(line.matches('✗').count(), columns.iter().filter(fails).count(), "{summary}");
+            assert!(
+                row["cells"]["pause"]["data"].is_string() && row["cells"]["pause"].get("idle_us").is_none()
+            );
+        }
+        for (number, row) in rows.iter().enumerate().skip(1) {
+            let set = report["fixes"][row["fix"].as_u64().unwrap() as usize]["set"].as_object().unwrap();
+            let options =
+                summary.lines().find(|line| line.starts_with(&format!("{number}. --set "))).unwrap();
+            assert!(set.keys().all(|path| options.contains(path.as_str())), "{summary}");
+        }
     }
     let table = good(&["fix", "leader-election-lost"]);
     assert_eq!(good(&["fix", "leader-election-lost", "--format", "summary", "--all"]), table);

@@ -7,7 +7,6 @@ use document::text::{length, seconds};
 use document::{Document, ValueChange};
 use kernel::Span;
 
-use super::timed_fault::span;
 use crate::kit::outcome::{Failure, Outcome};
 
 /// A statement about a set of runs, and how it is known.
@@ -198,12 +197,6 @@ impl Claim {
     pub(crate) fn of_size(scope: Scope, failure: Failure, size: Option<Span>) -> Self {
         let sizes = size.map(|size| (Extent::Time(size), Extent::Time(size)));
         Self::new(Scope { sizes, ..scope }, Statement::Shows(failure), Basis::Example)
-    }
-
-    /// Returns the length of the fault in the witness: just beyond a limit, or that of an example.
-    pub(crate) fn witness_size(&self) -> Option<Span> {
-        let Some((_, Extent::Time(most))) = self.scope.sizes else { return None };
-        Some(if self.basis == Basis::Example { most } else { most + span(1) })
     }
 
     pub(crate) fn shown_by(self, changes: Vec<ValueChange>) -> Self {

@@ -2,7 +2,9 @@
 //! their runs.
 
 use document::Document;
+use document::model::Scenario;
 use document::remedies::{Remedy, RemedyKind};
+use scenario::Trial;
 
 use super::remedy_set::{KEY_RETENTION, changes_of, remedy_set};
 use super::trial::scenario_with;
@@ -46,8 +48,12 @@ pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Pr
     best
 }
 
-/// Takes one simulation.
+/// Takes at most two simulations. A unique key rejects nothing in a run without duplicates.
 fn stays_unsafe(run: &Document, check: &[RemedyKind]) -> bool {
+    let has_no_duplicate = |scenario: Scenario| Trial::new(&scenario).settle().verdict.duplicates == 0;
+    if check == [RemedyKind::UniqueKey] && run.scenario().is_ok_and(has_no_duplicate) {
+        return true;
+    }
     let remedies = remedy_set(run, check, None);
     let protected = remedies.and_then(|remedies| scenario_with(run, &changes_of(&remedies)));
     protected.is_none_or(|scenario| Sought::Damage.settle(&scenario).1 == Some(Violation::Unsafe))

@@ -9,7 +9,7 @@ use scenario::facts::Ending;
 use scenario::{Judged, simulate};
 
 use super::added_fault::without_repeats;
-use super::catalogue::{Entry, Lengths, Role, catalogue};
+use super::catalogue::{Entry, Lengths, Role, catalogue, late_write};
 use super::new_fault::{Form, NewFault};
 use super::probe::Probe;
 use super::runner::{Runner, Step, Work};
@@ -25,6 +25,7 @@ pub(crate) struct Survey {
     pub(crate) calm: Document,
     pub(crate) lengths: Lengths,
     pub(crate) entries: Vec<Entry>,
+    late_write: Option<Entry>,
     pub(crate) is_unsafe: bool,
     /// True if a worker gets a lock, or if none asks for one.
     pub(crate) is_granted: bool,
@@ -69,15 +70,20 @@ impl Survey {
         });
         let is_granted = !run.facts.beliefs.is_empty() || run.scenario.locks().is_empty();
         let (entries, is_unsafe) = (catalogue(&run, &lengths), run.assessment.is_unsafe);
-        let work = Work::of_run(run.inputs_taken);
+        let (late_write, work) = (late_write(&run, &lengths), Work::of_run(run.inputs_taken));
         Some((
-            Self { calm, lengths, entries, is_unsafe, is_granted, steps: 2 * work.steps, loses_lock },
+            Self {
+                calm,
+                lengths,
+                entries,
+                late_write,
+                is_unsafe,
+                is_granted,
+                steps: 2 * work.steps,
+                loses_lock,
+            },
             work,
         ))
-    }
-
-    pub(crate) fn ask(runner: &mut Runner, document: &Document) -> Step<Option<Arc<Self>>> {
-        runner.ask(&|| Self::of(document, None).map(|(survey, work)| (Arc::new(survey), work)))
     }
 
     pub(crate) fn chosen(&self, is_chosen: &dyn Fn(&Entry) -> bool) -> Vec<Entry> {
@@ -96,13 +102,21 @@ impl Survey {
         }))
     }
 
+    fn is_slow_store(&self, entry: &Entry) -> bool {
+        (entry.role, entry.fault.form, entry.fault.length)
+            == (Role::Store, Form::Pause, Some(self.lengths.slow_store))
+    }
+
     /// Pauses each store during its first write. Returns the pause after which a worker has applied its own write twice.
     pub(crate) fn repeated_write(&self, runner: &mut Runner) -> Step<Option<Hit>> {
-        let is_slow = |entry: &Entry| {
-            (entry.role, entry.fault.form, entry.fault.length)
-                == (Role::Store, Form::Pause, Some(self.lengths.slow_store))
-        };
-        Ok(self.damage(runner, &is_slow, 1)?.repeat)
+        Ok(self.damage(runner, &|entry| self.is_slow_store(entry), 1)?.repeat)
+    }
+
+    /// Returns the faults with which a holder gets no answer from a store in time, while its renewals go on.
+    pub(crate) fn late_answers(&self) -> Vec<Entry> {
+        let mut all = self.chosen(&|entry| self.is_slow_store(entry));
+        all.extend(self.late_write.clone());
+        all
     }
 
     /// Tries each chosen fault at about this number of starts, until one does other damage than a repeated write.

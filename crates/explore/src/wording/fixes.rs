@@ -88,8 +88,9 @@ impl Fixes {
             _ => {}
         }
         for (index, run) in self.failures.iter().enumerate() {
-            // Above the remedies for the user's own run, a short answer omits a wait in another one.
-            let is_aside = !run.condition.is_empty()
+            // Above the remedies for the user's own run, a short answer omits a wait in another one. The table is about the first run.
+            let is_aside = index > 0
+                && !run.condition.is_empty()
                 && run.failure != Failure::Damage
                 && !self.fixes.is_empty()
                 && self.fixes.iter().all(|fix| fix.repairs != index);
@@ -159,7 +160,7 @@ impl Fixes {
         }
     }
 
-    /// Describes what a fix achieves: "No damage as written. None in any varied run."
+    /// Describes what a fix achieves: "No damage as written."
     pub fn effect_of(&self, fix: &Fix) -> String {
         let Some(run) = self.failures.get(fix.repairs) else { return String::new() };
         let (failure, before, after) = (run.failure, &run.judged, &fix.after);
@@ -218,8 +219,6 @@ impl Fixes {
                             share(now, after.proven),
                             share(was, before.proven)
                         ));
-                    } else if other == failure && after.is_free_of(failure) && fix.removes {
-                        out.push(format!("No {noun} in the {runs}."));
                     }
                 }
                 if after.unknown > 0.0 {
@@ -313,14 +312,21 @@ impl Fixes {
         } else if fix.still_breaks.iter().any(|run| run.origin == Origin::RepeatedWrite) {
             out.push("The holder can also repeat its own write.".to_owned());
         }
-        let names = |failure| {
-            fix.still_breaks.iter().any(|run| run.failure == failure && run.origin != Origin::RepeatedWrite)
-        };
         // No run need show this risk, for example if the other worker tries only once.
-        if fix.has_unchecked_store && !names(Failure::Damage) {
+        if fix.has_unchecked_store && !fix.is_defeated_with(Failure::Damage) {
             out.push("The store would still accept a stale write.".to_owned());
         }
-        if fix.has_untried_counter() {
+        out.extend(self.risks_of(fix));
+        out.join(" ")
+    }
+
+    /// Returns sentences about the risks of a fix that no tried fault shows.
+    pub(super) fn risks_of(&self, fix: &Fix) -> Vec<String> {
+        let mut out = Vec::new();
+        if fix.needs_operator() {
+            out.push("If the holder is only slow, two workers then work at once.".to_owned());
+        }
+        if fix.has_untried_counter() && self.is_over {
             out.push("The fence fails if a restart or a failover sets the counter back.".to_owned());
         }
         let expires = |remedy: &Remedy| {
@@ -336,31 +342,24 @@ impl Fixes {
             ));
         }
         if let Some(new) = self.new_failure(fix)
-            && !names(new)
+            && !fix.is_defeated_with(new)
         {
             out.push(format!("New risk: {}.", self.noun(new)));
         }
         out.extend(fix.remedies.iter().filter_map(|remedy| remedy.kind.risk()).map(str::to_owned));
         out.extend(fix.lint_error.map(|rule| format!("It adds a risky setting ({}).", rule.name())));
-        out.join(" ")
+        out
     }
 
     /// Says what was tried against a fix that at most a repeated write defeats.
     fn without_breaks(&self, fix: &Fix) -> String {
         const REPEAT: &str = "Still breaks if the holder repeats its own write.";
-        if fix.needs_operator() {
-            return "If the holder is only slow, two workers then work at once.".to_owned();
-        }
-        if fix.after.assessment.is_unsafe || !self.is_over {
-            return "Other faults were not tried.".to_owned();
-        }
-        let (noun, runs) = (self.noun(Failure::Damage), fix.other_faults);
-        let tried = match fix.survives_up_to() {
-            Some(longest) => {
-                format!("No {noun} with other faults ({runs} runs, up to {}).", rounded_length(longest))
-            }
-            None if runs > 0 => format!("No {noun} in a small sample of other faults ({runs} runs)."),
-            None => NOT_ALL_TRIED.to_owned(),
+        let tried = if fix.other_faults > 0 {
+            format!("No {} with other faults ({} runs).", self.noun(Failure::Damage), count(fix.other_faults))
+        } else if self.is_over && !fix.needs_operator() {
+            NOT_ALL_TRIED.to_owned()
+        } else {
+            "Other faults were not tried.".to_owned()
         };
         if fix.still_breaks.is_empty() { tried } else { format!("{REPEAT} {tried}") }
     }
@@ -381,6 +380,10 @@ impl Fixes {
 }
 
 impl Fix {
+    fn is_defeated_with(&self, failure: Failure) -> bool {
+        self.still_breaks.iter().any(|run| run.failure == failure && run.origin != Origin::RepeatedWrite)
+    }
+
     /// Says what the user has to change: "setting: LeaseDuration", or "code change".
     pub fn sort_text(&self) -> String {
         let mut all: Vec<String> = Vec::new();

@@ -4,6 +4,7 @@ pub(crate) mod bands;
 pub(crate) mod claims;
 pub(crate) mod conclusion;
 mod counterexample;
+mod fix_table;
 pub(crate) mod fixes;
 mod frequency;
 mod limits;

@@ -20,6 +20,8 @@ pub struct RemedyLines {
     pub limit: String,
     /// Sentences about what the change needs in a real system; may be empty.
     pub precondition: String,
+    /// The part of `limit` that no cell of a [`FixTable`](crate::FixTable) shows; may be empty.
+    pub risks: String,
 }
 
 impl Purpose {
@@ -51,6 +53,14 @@ impl Fixes {
     /// Returns the sentences that limit the whole answer: the assumptions of an import, an incomplete list, and what the model leaves out
     /// of a safe result.
     pub fn caveats(&self) -> Vec<String> {
+        let mut sentences = self.limits_of_list();
+        if self.needs_no_fix() || !self.fixes.is_empty() {
+            sentences.extend(self.evidence.condition());
+        }
+        sentences
+    }
+
+    pub(super) fn limits_of_list(&self) -> Vec<String> {
         let mut sentences = self.assumed.clone();
         if !self.fixes.is_empty() && self.fixes.iter().all(|fix| fix.is_luck) {
             sentences.push("The changes that were found repair this run only by luck.".to_owned());
@@ -58,9 +68,6 @@ impl Fixes {
         if self.is_cut_short && !self.fixes.is_empty() {
             sentences
                 .push("This list may be incomplete: the runs are too long to try every remedy.".to_owned());
-        }
-        if self.needs_no_fix() || !self.fixes.is_empty() {
-            sentences.extend(self.evidence.condition());
         }
         sentences
     }
@@ -77,7 +84,8 @@ impl Fixes {
         let remainder = run.and_then(|run| self.remainder(run.failure, fix));
         RemedyLines {
             precondition: preconditions.join(" "),
-            heading: capitalised(&joined(&fix.remedies, |remedy| &remedy.action)) + &names,
+            risks: remainder.iter().cloned().chain(self.risks_of(fix)).collect::<Vec<_>>().join(" "),
+            heading: fix.action() + &names,
             effect: run.map(|run| self.short_effect(run, fix)).unwrap_or_default(),
             price: self.price(fix).unwrap_or_else(|| "Same takeover, same renewals.".to_owned()),
             limit: remainder.into_iter().chain([self.breaks_of(fix)]).collect::<Vec<_>>().join(" "),
@@ -88,16 +96,18 @@ impl Fixes {
         let failure = run.failure;
         let is_of_other_run = fix.repairs > 0 && !run.condition.is_empty();
         let noun = self.noun(failure);
-        match fix.shares {
-            _ if failure == Failure::Stuck => format!("In this run, nobody works for {}.", idle(&fix.after)),
-            _ if !fix.removes && failure == Failure::Lost => "The work resumes.".to_owned(),
-            _ if !fix.removes => format!("Less {noun} in this run."),
-            _ if fix.is_luck => format!("No {noun} in this run, by luck."),
-            _ if is_of_other_run => format!("No {noun} {}.", self.scope(run)),
-            Some(shares) if shares.is_free_of(failure) => {
-                format!("No {noun} in any {} run.", if shares.proven { "varied" } else { "sampled" })
-            }
-            _ => format!("No {noun} in this run."),
+        if failure == Failure::Stuck {
+            format!("In this run, nobody works for {}.", idle(&fix.after))
+        } else if !fix.removes && failure == Failure::Lost {
+            "The work resumes.".to_owned()
+        } else if !fix.removes {
+            format!("Less {noun} in this run.")
+        } else if fix.is_luck {
+            format!("No {noun} in this run, by luck.")
+        } else if is_of_other_run {
+            format!("No {noun} {}.", self.scope(run))
+        } else {
+            format!("No {noun} in this run.")
         }
     }
 
@@ -115,19 +125,19 @@ impl Fixes {
     /// Says what the scenario's own faults still do with a fix, unless [`Fixes::breaks_of`] does.
     fn remainder(&self, failure: Failure, fix: &Fix) -> Option<String> {
         let remains = |other: &Failure| other.occurs_in(&fix.after) && self.new_failure(fix) != Some(*other);
-        // Damage at another start has a run of its own among the limits.
-        let is_at_other_starts =
-            failure != Failure::Damage && fix.shares.is_some_and(|shares| shares.of(failure) > 0.0);
         if let Some(left) = [Failure::Damage, Failure::NoProgress].into_iter().find(remains) {
             Some(format!("Some {} remains.", self.noun(left)))
         } else if failure == Failure::Stuck && !fix.removes {
             Some("The wait is still too long.".to_owned())
-        } else if let Some(loss) = self.remaining_loss(fix) {
-            Some(loss.to_owned())
-        } else if is_at_other_starts {
-            Some(format!("The {} remains at other starts of the fault.", self.noun(failure)))
         } else {
-            None
+            self.remaining_loss(fix).map(str::to_owned)
         }
+    }
+}
+
+impl Fix {
+    /// Returns the imperative: "Raise the lease to 20 s".
+    pub(super) fn action(&self) -> String {
+        capitalised(&joined(&self.remedies, |remedy| &remedy.action))
     }
 }

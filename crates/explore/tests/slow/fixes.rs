@@ -54,7 +54,7 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     );
     let (etcd, counter) = (protections[2], protections[3]);
     let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
-    let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("the lock service restarts");
+    let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("all servers restart");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
     for fix in [counter, etcd] {
         assert_eq!((fix.harm, fix.proven, fix.limit), (0.0, true, None), "{}", fix.name);

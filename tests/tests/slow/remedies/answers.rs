@@ -1,8 +1,9 @@
 //! Documents with a known remedy.
 
 use document::Document;
+use document::model::FaultKind;
 use document::remedies::{RemedyKind, Sort};
-use explore::{Failure, Fix, FixSearch, Fixes};
+use explore::{Failure, Fix, FixSearch, Fixes, Origin};
 use kernel::Span;
 
 use super::{changed, document, finished, listed, options, settled, sheet_takeover};
@@ -234,11 +235,13 @@ fn a_renewal_right_after_the_grant_does_not_set_the_rate() {
 }
 
 #[test]
-fn the_pause_that_the_verdict_names_defeats_a_fix() {
+fn a_pause_defeats_renewals() {
     let document = document("servicebus-renew-cap", &[]);
     let fixes = finished(FixSearch::of(&document).unwrap());
     let renew = of_kind(&fixes, RemedyKind::Renew);
-    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.003 s");
+    let broken = changed(&changed(&document, &renew.changes), &renew.still_breaks[0].changes);
+    assert_eq!(broken.scenario().unwrap().fault.last().unwrap().kind(), FaultKind::Pause);
+    assert!(settled(&broken).assessment.is_unsafe);
     assert_eq!(renew.cost.renewals_text(), "36", "three renewals in each lease of 5 min");
 }
 
@@ -277,10 +280,13 @@ fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
 #[test]
 fn keepalives_make_a_long_partition_harmful() {
     let crash = r#"[{ id = "f", kind = "crash", mode = "silent", on = "A", at = "30s" }]"#;
-    let fixes = finished(FixSearch::of(&document("mysql-wait-timeout", &[("fault", crash)])).unwrap());
+    let document = document("mysql-wait-timeout", &[("fault", crash)]);
+    let fixes = finished(FixSearch::of(&document).unwrap());
     assert_eq!(fixes.cost.takeover_text(), "2 h 11 min");
-    let text = fixes.breaks_of(of_kind(&fixes, RemedyKind::Keepalives));
-    assert!(text.contains("the holder cannot reach the lock"), "{text}");
+    let limits = &of_kind(&fixes, RemedyKind::Keepalives).still_breaks;
+    let risk = limits.iter().find(|run| run.origin == Origin::New).unwrap();
+    let faults = changed(&document, &risk.changes).scenario().unwrap().fault;
+    assert_eq!((risk.failure, faults.last().unwrap().kind()), (Failure::Damage, FaultKind::Partition));
 }
 
 #[test]
@@ -288,6 +294,6 @@ fn only_a_check_at_the_store_is_a_complete_fix_for_damage() {
     let fixes = finished(FixSearch::of(&document("kleppmann-gc-pause", &[])).unwrap());
     let is_complete = |kind| fixes.is_complete(of_kind(&fixes, kind));
     assert_eq!([RemedyKind::Fence, RemedyKind::CheckBeforeWrite].map(is_complete), [true, false]);
-    let lease = fixes.breaks_of(of_kind(&fixes, RemedyKind::LongerLease));
-    assert_eq!(lease, "Still breaks if W1's pause lasts 20.001 s (damage).");
+    let lease = of_kind(&fixes, RemedyKind::LongerLease);
+    assert_eq!(lease.still_breaks[0].condition, "W1's pause lasts 20.001 s");
 }

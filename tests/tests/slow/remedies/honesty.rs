@@ -5,7 +5,7 @@ use document::model::Lock;
 use document::remedies::RemedyKind as Kind;
 use document::{Document, Dur};
 use explore::Purpose::{Prevent, Protect};
-use explore::{Basis, FailedRun, Fix, FixSearch, Fixes, LongestSafe, Origin, Safety, SafetySearch, Varied};
+use explore::{Basis, FailedRun, Fix, FixSearch, Fixes, LongestSafe, Origin, Varied};
 use fencepost_tests::remedies::kinds_for;
 use kernel::Span;
 
@@ -64,19 +64,14 @@ fn length(fixed: &Document, run: &FailedRun) -> Span {
 }
 
 #[test]
-fn the_pause_that_defeats_a_fix_is_the_one_that_its_verdict_names() {
+fn a_pause_whose_length_was_not_narrowed_down_defeats_a_fix_without_a_number() {
     let document = ledger(&[("fault", PAUSE)]);
-    // With chosen values, also the later remedies get the full search for their limits.
-    let vary = "fault.f.at=2s..3s".parse().unwrap();
-    let fixes = finished(FixSearch::new(&document, &vary).unwrap());
+    let fixes = examined(&document);
     let check = of_kind(&fixes, Kind::CheckBeforeWrite);
     let (fixed, pause) = (changed(&document, &check.changes), &check.still_breaks[0]);
-    let mut search = SafetySearch::new(&fixed, 5_000_000).unwrap();
-    while !search.advance(u64::MAX) {}
-    let Safety::Exposed { fault, .. } = search.result() else { panic!("{:?}", search.result()) };
-    assert!(fault.length < Span::from_secs(8));
-    assert_eq!(length(&fixed, pause), fault.length);
-    assert!(matches!(pause.claim.basis, Basis::Sampled(_)));
+    assert!(settled(&changed(&fixed, &pause.changes)).assessment.is_unsafe);
+    assert_eq!(pause.claim.basis, Basis::Example);
+    assert!(!pause.condition.contains(|char: char| char.is_ascii_digit()), "{}", pause.condition);
 }
 
 #[test]
@@ -109,7 +104,6 @@ fn a_failure_that_a_remedy_creates_is_a_new_risk() {
     let release = of_kind(&fixes, Kind::ReleaseOnExit);
     let risk = release.still_breaks.iter().find(|run| run.origin == Origin::New).unwrap();
     let fixed = changed(&document, &release.changes);
-    assert!(length(&fixed, risk) <= Span::from_secs(55));
     let unsafe_with = |document: &Document| settled(&changed(document, &risk.changes)).assessment.is_unsafe;
     assert_eq!([&document, &fixed].map(unsafe_with), [false, true]);
     assert_eq!(release.lint_error, Some(Rule::LateStop));

@@ -11,6 +11,7 @@ mod printed;
 mod products;
 mod purposes;
 mod soundness;
+mod table;
 
 use document::{Document, ValueChange};
 use explore::{Effort, Figure, FixSearch, Fixes, ToleranceSearch};

@@ -86,7 +86,14 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
             Group::Others | Group::Sweepers => Role::Other,
         };
         let starts = Arc::new(Starts::of(calm, member.process));
-        let entry = |(fault, is_long)| Entry { fault, role, is_long, starts: Arc::clone(&starts) };
+        let of_clock = match holder {
+            Some(holder) if role == Role::Worker => Arc::new(starts.of_rivals_clock(calm, holder)),
+            _ => Arc::clone(&starts),
+        };
+        let entry = |(fault, is_long): (NewFault, bool)| {
+            let is_of_clock = matches!(fault.form, Form::Jump(_) | Form::Drift(_));
+            Entry { fault, role, is_long, starts: Arc::clone(if is_of_clock { &of_clock } else { &starts }) }
+        };
         all.extend(faults_of(calm, member, lengths).into_iter().map(entry));
     }
     if let Some(hold) = calm.facts.beliefs.first()
@@ -111,6 +118,18 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
         all.push(Entry { fault, role: Role::Servers, is_long: true, starts: Arc::clone(&starts) });
     }
     all
+}
+
+/// Returns the delay of one write of the holder, which the holder's retry overtakes. It is no entry of the [`catalogue`],
+/// because no lock has an effect on it.
+pub(crate) fn late_write(calm: &Run, lengths: &Lengths) -> Option<Entry> {
+    /// Length of the fault. Later messages have their usual delay.
+    const BRIEF: Span = Span::from_millis(100);
+    let holder = starts::holder(calm)?;
+    let form = Form::Delay("stores", lengths.slow_store.scaled(1, 2).min(DELAY_MAX));
+    let starts = Starts { points: before_writes(calm, holder), ..Starts::of(calm, holder) };
+    let fault = NewFault::new(form, calm.topology.name(holder), Some(BRIEF));
+    Some(Entry { fault, role: Role::Holder, is_long: false, starts: Arc::new(starts) })
 }
 
 /// Returns the faults of one process, each with [`Entry::is_long`].

@@ -28,6 +28,12 @@ impl Inputs {
         Some(SimTime::ZERO + Span::from_micros(*next))
     }
 
+    /// Returns the last of the instants that is more than a step before this one.
+    pub(super) fn previous(&self, at: SimTime) -> Option<SimTime> {
+        let earlier = &self.0[..self.0.partition_point(|input| input + STEP_MICROS < at.as_micros())];
+        Some(SimTime::ZERO + Span::from_micros(*earlier.last()?))
+    }
+
     /// Returns a start before what the process does at this instant, and after all its earlier inputs. A fault precedes
     /// the inputs of its own instant.
     pub(super) fn just_before(&self, at: SimTime) -> Span {

@@ -73,6 +73,16 @@ impl Starts {
         }
     }
 
+    /// Returns these starts for a fault of a rival's clock. It can end the holder's lease, so it first starts while the rival waits.
+    pub(super) fn of_rivals_clock(&self, run: &Run, holder: ProcessId) -> Self {
+        let (of_holder, _) = in_hold(run, holder, false);
+        let mut starts = self.clone();
+        if let Some(first) = of_holder.first().filter(|first| !self.points.contains(first)) {
+            starts.points.insert(0, *first);
+        }
+        starts
+    }
+
     /// Returns the starts of a split. The first ones keep the grant from the other side.
     pub(super) fn of_split(run: &Run, leader: ProcessId) -> Self {
         let mut starts = Self::of(run, leader);
@@ -138,7 +148,7 @@ fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<Span>, Step
     };
     let (from, until) = (after(hold.from), before(hold.ended.map_or(run.end(), |(at, _)| at)));
     // Of equally bad runs, the first one is shown, so the fault that is easiest to read comes first.
-    let mut points = [from + until.saturating_sub(from) / 4, until, from, until + 1].map(span).to_vec();
+    let mut points = [from + until.saturating_sub(from) / 4, from, until, until + 1].map(span).to_vec();
     // A lock whose work is done stays taken if only its release is held back.
     points.extend(hold.ended.map(|(at, _)| Inputs::of(run, worker).just_before(at)));
     let next_hold = beliefs.iter().find(|next| next.worker == worker && next.from > hold.from);
@@ -146,9 +156,11 @@ fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<Span>, Step
         |write: &&SentWrite| write.worker == worker && next_hold.is_none_or(|next| write.at < next.from);
     let last_write = sent_writes.iter().rfind(is_own);
     if let Some(write) = last_write {
-        // A holder that loses the lock after its last renewal writes without having noticed.
-        let renewal = hold.stops.iter().rfind(|stop| stop.sent < write.at);
-        points.extend(renewal.map(|renewal| span(after(renewal.sent).midpoint(before(write.at)))));
+        // A holder that loses the lock after its last renewal writes without having noticed. Without a lease, it can
+        // last have heard of its lock with its previous input.
+        let renewal = hold.stops.iter().rfind(|stop| stop.sent < write.at).map(|stop| stop.sent);
+        let heard = renewal.or_else(|| Inputs::of(run, worker).previous(write.at));
+        points.extend(heard.map(|heard| span(after(heard).midpoint(before(write.at)))));
     }
     points.extend(hold.stops.iter().take(FIRST).map(|stop| span(after(stop.sent))).rev());
     points.extend(before_slowest_takeover(run, hold));

@@ -45,6 +45,7 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
         }
         (Form::CUT_OFF | Form::Refusal, _) => format!("{name} is cut off from the lock service"),
         (Form::Partition(_), _) => format!("{name} is cut off from all other hosts"),
+        (Form::Delay("stores", _), _) => format!("{its} write is delayed"),
         (Form::Delay(..), _) => format!("{its} messages are delayed"),
         (Form::Crash, _) if fault.length.is_some() => format!("{name} is down"),
         (Form::Crash, _) => format!("{name} crashes"),
@@ -77,7 +78,7 @@ pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
 }
 
 /// Returns a sentence about the workers that never repeat a write.
-fn not_repeated(scenario: &Scenario) -> Option<String> {
+pub(crate) fn not_repeated(scenario: &Scenario) -> Option<String> {
     let workers = scenario.worker.iter().filter(|worker| !worker.repeats_writes());
     let names: Vec<String> = workers.map(|worker| worker.name.clone()).collect();
     let clause = match names.as_slice() {

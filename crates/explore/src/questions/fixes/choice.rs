@@ -37,6 +37,10 @@ fn can_repair(kind: Kind, goal: &Goal) -> bool {
     if goal.needs_protection && !kind.is_store_check() {
         return false;
     }
+    // Without a duplicate, the key would reject nothing. The same stale write would only count as harmless.
+    if kind == Kind::UniqueKey && failure == Failure::Damage && goal.run.judged.verdict.duplicates == 0 {
+        return false;
+    }
     let fits_fault = match kind {
         Kind::LongerLease => !goal.outlasts_lease,
         _ => has_searched_duration(kind),
@@ -63,7 +67,7 @@ pub(super) fn singles(index: usize, goal: &Goal, protections: &[Vec<Kind>]) -> V
     let mut sets: Vec<Vec<Kind>> = remedies.iter().map(|remedy| vec![remedy.kind]).collect();
     if goal.run.failure == Failure::Damage {
         sets.retain(|kinds| !protections.contains(kinds));
-        sets.extend_from_slice(protections);
+        sets.extend(protections.iter().filter(|check| can_repair(check[0], goal)).cloned());
     }
     // Every queue can deliver twice. So a consumer that gets more time, or acknowledges later, also needs a protection.
     if matches!(scenario.lock, Lock::MessageQueue(_)) {

@@ -1,29 +1,48 @@
 //! The fields of text in [`Fixes`](super::Fixes): names of remedies, and conditions of runs.
 
-use document::model::{Fault, Scenario, Step, Worker};
+use document::model::{Fault, Step, Worker};
 use document::remedies::{Remedy, RemedyKind};
-use document::text::{capitalised, length, rounded_length};
+use document::text::{capitalised, join_words, length, rounded_length};
 use kernel::Span;
 use scenario::Judged;
 
 use super::goal::Subject;
+use super::own_fault::Size;
 use crate::kit::catalogue::Role;
-use crate::kit::claim::{AddedFault, Basis, Claim, Varied};
 use crate::kit::labels::faults::{self, IDEMPOTENT, noun};
-use crate::kit::new_fault::{Form, NewFault};
-use crate::kit::survey::Hit;
+use crate::kit::new_fault::NewFault;
 use crate::questions::counterexample::SingleFault;
 
 pub(crate) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
-pub(crate) const RESTARTS: &str = "the lock service restarts";
 pub(crate) const NO_FAULT: &str = "no fault occurs";
 
 pub(crate) fn stays_down(server: &str) -> String {
     format!("{server} is down")
 }
 
-pub(super) fn is_larger(fault: &Fault, size: Span) -> String {
-    format!("{} is larger, for example {}", noun(fault), rounded_length(size))
+/// Returns a clause about a fault of another length. It has that length only if the failure begins there.
+pub(super) fn lasts(fault: &Fault, failing: Span, is_least: bool) -> String {
+    let is_longer = fault.span().is_some_and(|own| failing > own.0);
+    match (is_least, is_longer) {
+        (true, true) => format!("{} lasts {}", noun(fault), length(failing)),
+        (true, false) => format!("{} lasts {} from another start", noun(fault), length(failing)),
+        (false, true) => format!("{} lasts longer", noun(fault)),
+        (false, false) => format!("{} has another length", noun(fault)),
+    }
+}
+
+/// Returns a clause about faults of another size.
+pub(super) fn resized(faults: &[&Fault], size: Size) -> String {
+    let are_lengths = faults.iter().all(|fault| !matches!(fault, Fault::ClockJump(_) | Fault::Delay(_)));
+    let is_less = matches!(size, Size::Percent(..100));
+    let word = match (are_lengths, is_less) {
+        (true, false) => "longer",
+        (true, true) => "shorter",
+        (false, false) => "larger",
+        (false, true) => "smaller",
+    };
+    let nouns: Vec<String> = faults.iter().map(|fault| noun(fault)).collect();
+    format!("{} {} {word}", join_words(&nouns, "and"), if nouns.len() == 1 { "is" } else { "are" })
 }
 
 /// Joins one text of each remedy: "a fence, and a counter".
@@ -40,35 +59,6 @@ pub(crate) fn phrase(remedies: &[Remedy]) -> String {
 
 pub(crate) fn name(remedies: &[Remedy]) -> String {
     if remedies[0].kind == RemedyKind::Etcd { phrase(remedies) } else { capitalised(&phrase(remedies)) }
-}
-
-/// Returns the fault in the witness of a claim as a clause. Only a size that was searched for reads as a limit.
-pub(crate) fn condition(claim: &Claim, scenario: &Scenario) -> String {
-    let size = claim.witness_size().unwrap_or_default();
-    let (text, example) = (length(size), if claim.basis == Basis::Example { ", for example" } else { "" });
-    match &claim.scope.varied {
-        Varied::OwnFault { id, .. } => {
-            let Some(fault) = scenario.fault.iter().find(|fault| fault.id() == id) else {
-                return String::new();
-            };
-            let start =
-                if fault.span().is_some_and(|own| size <= own.0) { " from another start" } else { "" };
-            format!("{} lasts {text}{start}{example}", noun(fault))
-        }
-        Varied::Added(AddedFault::Partition) => {
-            format!("the holder cannot reach the lock{example} for {text}")
-        }
-        _ => format!("the holder is paused{example} for {text}"),
-    }
-}
-
-/// Returns a fault of the catalogue as a clause.
-pub(crate) fn example(Hit { fault, role, .. }: &Hit) -> String {
-    match (role, faults::size(fault)) {
-        (Role::Servers, _) if fault.form == Form::Crash => RESTARTS.to_owned(),
-        (_, size) if size.is_empty() => faults::clause(fault, *role),
-        (_, size) => format!("{}, for example{size}", faults::clause(fault, *role)),
-    }
 }
 
 /// Says what a scenario without a failure does not show. `search` has looked for another fault, and `lost_grant` is one

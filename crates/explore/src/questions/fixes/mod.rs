@@ -3,7 +3,7 @@
 //! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If no data is damaged, it asks
 //! [`CounterexampleSearch`](crate::CounterexampleSearch) for one fault that does damage. It simulates the
 //! entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
-//! Those that help are examined with other starts, with longer faults and with other faults, and the results decide
+//! Those that help get the cells of a [`FixTable`]: other starts and sizes of the faults, and other faults. The results decide
 //! their order. The catalogue states their [`Purpose`].
 //!
 //! ```
@@ -20,19 +20,21 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod breaks;
 mod candidate;
+mod cells;
 mod choice;
 mod cost;
 mod exposure;
 pub(crate) mod goal;
 pub(crate) mod labels;
 pub(crate) mod order;
-mod other_faults;
 mod outage;
+mod own_fault;
 mod price;
 mod purpose;
+mod rows;
 mod search;
+mod table;
 mod tuned;
 mod variations;
 
@@ -45,6 +47,7 @@ use scenario::Judged;
 
 pub use self::purpose::Purpose;
 pub use self::search::FixSearch;
+pub use self::table::{CellResult, FixCell, FixColumn, FixTable, FixTableRow};
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
 use crate::kit::outcome::Failure;
 use crate::questions::safety::Safety;
@@ -131,8 +134,8 @@ pub struct Fix {
     pub shares: Option<Shares>,
     /// Faults that defeat the fix.
     pub still_breaks: Vec<FailedRun>,
-    /// Number of settled runs in which other faults were tried. 0 if the budget ended before each usual fault of a holder
-    /// and of a server had one.
+    /// Number of runs in which other faults were tried. 0 if none did damage, and a cell of the [`FixTable`]
+    /// is unknown.
     pub other_faults: u64,
     /// Claims about the varied values.
     pub claims: Vec<Claim>,
@@ -231,20 +234,29 @@ impl Fix {
         self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::ForceUnlock)
     }
 
+    /// Returns true if the fix repairs the first run with a fence, and keeps the user's lock service.
+    fn is_own_fence(&self) -> bool {
+        let has_fence = self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::Fence);
+        has_fence && self.repairs == 0 && self.removes && !self.changes_service()
+    }
+
+    fn changes_service(&self) -> bool {
+        self.remedies.iter().any(|remedy| remedy.sort == Sort::OtherLock)
+    }
+
+    fn kinds(&self) -> Vec<RemedyKind> {
+        self.remedies.iter().map(|remedy| remedy.kind).collect()
+    }
+
     /// Returns true if a fault defeats the fix other than by a holder's repeated write.
     pub(crate) fn is_defeated(&self) -> bool {
         self.still_breaks.iter().any(|run| run.origin != Origin::RepeatedWrite)
     }
 
-    /// Returns the length up to which all other faults were tried without damage.
-    pub(crate) fn survives_up_to(&self) -> Option<Span> {
-        self.claims.iter().find(|claim| matches!(claim.scope.varied, Varied::Added(_)))?.witness_size()
-    }
-
     /// Returns true if the tokens come from a counter, and the runs were too few to show whether it can go back.
     pub(crate) fn has_untried_counter(&self) -> bool {
         let has_counter = self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::Counter);
-        has_counter && !self.is_defeated() && self.survives_up_to().is_none()
+        has_counter && !self.is_defeated() && self.other_faults == 0
     }
 
     /// Returns the worst failure that the fix adds to the run `before` it, or makes clearly more frequent in the varied
@@ -313,11 +325,6 @@ impl FailedRun {
     ) -> Self {
         let claim = Claim::example(failure, changes.clone());
         Self { failure, condition, changes, judged, tolerated: None, origin, claim }
-    }
-
-    /// Returns the size of the fault in this run, if the claim is about one.
-    pub(crate) fn size(&self) -> Option<Span> {
-        self.claim.witness_size()
     }
 }
 

@@ -102,7 +102,7 @@ impl Order<'_> {
         Some(Rank {
             is_luck: fix.is_luck,
             is_unsound: protects && (fix.is_defeated() || fix.has_untried_counter()),
-            changes_service: fix.remedies.iter().any(|remedy| remedy.sort == Sort::OtherLock),
+            changes_service: fix.changes_service(),
             run: fix.repairs,
             is_partial: !fix.removes,
             is_of_lint: one.candidate.of_lint.is_some(),
@@ -147,7 +147,8 @@ impl Order<'_> {
         let for_same_run = better()
             .filter(|(_, other)| other.repairs == fix.repairs && self.purpose(other) == purpose)
             .count();
-        let has_room = for_same_run < if fix.repairs == 0 { PER_PURPOSE_MAX } else { 1 };
+        let has_room =
+            fix.is_own_fence() || for_same_run < if fix.repairs == 0 { PER_PURPOSE_MAX } else { 1 };
         let is_variation = better().any(|(other, its)| {
             (self.purpose(its) == purpose && one.is_variation_of(other)) || has_same_changes(its, fix)
         });

@@ -32,18 +32,27 @@ impl Fix {
 
     pub(super) fn purpose_in(&self, run: &FailedRun) -> Purpose {
         let has_check = self.remedies.iter().any(|remedy| remedy.kind.is_store_check());
-        if has_check && damages_data(run) && !self.only_corrects_check() {
+        if has_check && damages_data(run) && !self.is_defeated_by_pause() {
             Purpose::Protect
         } else {
             Purpose::Prevent
         }
     }
 
-    /// Returns true if the fix corrects a check that a paused worker can pass all the same, such as a reservation.
-    pub(super) fn only_corrects_check(&self) -> bool {
-        let is_pause = |run: &FailedRun| run.claim.scope.varied == Varied::Added(AddedFault::Pause);
+    /// Returns true if a paused worker gets past the fix.
+    fn is_defeated_by_pause(&self) -> bool {
+        self.still_breaks.iter().any(FailedRun::pauses_worker)
+    }
+
+    /// Returns true if the fix only corrects what the system has, such as a reservation.
+    pub(super) fn only_corrects(&self) -> bool {
         self.remedies.iter().all(|remedy| remedy.kind.role() == Role::Correction)
-            && self.still_breaks.iter().any(is_pause)
+    }
+}
+
+impl FailedRun {
+    pub(super) fn pauses_worker(&self) -> bool {
+        self.claim.scope.varied == Varied::Added(AddedFault::Pause)
     }
 }
 
@@ -56,10 +65,9 @@ impl Fixes {
     /// Returns the fixes that a short answer shows for a purpose: at most three, none that works only by luck, and none that
     /// differs from an earlier one only in a value.
     pub fn recommended(&self, purpose: Purpose) -> impl Iterator<Item = &Fix> {
-        let kinds = |fix: &Fix| fix.remedies.iter().map(|remedy| remedy.kind).collect::<Vec<_>>();
         let mut shown: Vec<&Fix> = Vec::new();
         for fix in self.with_purpose(purpose).filter(|fix| !fix.is_luck) {
-            if shown.iter().all(|earlier| kinds(earlier) != kinds(fix)) {
+            if shown.iter().all(|earlier| earlier.kinds() != fix.kinds()) {
                 shown.push(fix);
             }
         }
@@ -67,7 +75,7 @@ impl Fixes {
     }
 }
 
-fn damages_data(run: &FailedRun) -> bool {
+pub(super) fn damages_data(run: &FailedRun) -> bool {
     run.failure == Failure::Damage && run.judged.assessment.data != Data::NotModelled
 }
 

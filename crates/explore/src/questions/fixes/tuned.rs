@@ -63,6 +63,11 @@ fn survival_setting(settings: &Settings) -> Option<(bool, Span)> {
         .or_else(|| Some((false, value(LockKey::TTL, WorkerKey::TTL)?)))
 }
 
+/// Returns true if a fault keeps workers from the lock service.
+pub(super) fn is_outage(scenario: &Scenario, fault: &Fault) -> bool {
+    survival(scenario, fault).is_some_and(|(figure, _)| figure != Figure::Pause)
+}
+
 /// Returns the tolerance that a fault needs.
 fn survival(scenario: &Scenario, fault: &Fault) -> Option<(Figure, Span)> {
     let outage = |mode| match mode {

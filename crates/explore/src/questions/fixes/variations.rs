@@ -144,7 +144,7 @@ impl Range {
         let value = exact_time(value);
         if let Some(Added { fault, .. }) = &self.added {
             // The holder can be another worker at this start, so the clause has the target's name.
-            return format!("{} at {value}{}", faults::clause(fault, Role::Other), faults::size(fault));
+            return format!("{} at {value}", faults::clause(fault, Role::Other));
         }
         let Some(fault) = &self.fault else { return format!("{} is {value}", self.vary.path) };
         let start = match fault.at() {
@@ -215,8 +215,15 @@ pub(super) fn harm(shares: Option<Shares>, written: &scenario::Judged) -> f64 {
     shares.map(|shares| shares.harm).filter(|harm| *harm > 0.0).unwrap_or(f64::from(u8::from(is_harmful)))
 }
 
-/// Returns a fix with its outcome for the varied values.
-pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, fix: &Fix) -> Step<Fix> {
+/// Returns a fix with its outcome for the varied values. If it removes the failure `removed` from the first run, a varied
+/// one that has it or damage is among its limits.
+pub(super) fn varied(
+    runner: &mut Runner,
+    subject: &Subject,
+    failure: Failure,
+    removed: Option<Failure>,
+    fix: &Fix,
+) -> Step<Fix> {
     let mut strips = Vec::new();
     for (index, range) in subject.ranges.iter().enumerate() {
         let is_replaced =
@@ -238,25 +245,29 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
     let claims = examined.filter_map(|(range, strip)| Some(range.claim(strip.as_ref()?, failure))).collect();
     let harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
     let mut fix = Fix { shares: Some(shares), proven: shares.proven, harm, claims, ..fix.clone() };
-    if fix.removes && failure == Failure::Damage {
-        let limit = harmful_start(runner, subject, &fix, &strips)?;
+    if let Some(removed) = removed {
+        let mut limit = failing_start(runner, subject, &fix, removed, &strips)?;
+        if limit.is_none() && removed != Failure::Damage {
+            limit = failing_start(runner, subject, &fix, Failure::Damage, &strips)?;
+        }
         fix.still_breaks.extend(limit);
     }
     Ok(fix)
 }
 
-/// Returns a varied run that still does damage with a fix, other than by a holder's repeated write.
-fn harmful_start(
+/// Returns a varied run that still fails with a fix, other than by a holder's repeated write.
+fn failing_start(
     runner: &mut Runner,
     subject: &Subject,
     fix: &Fix,
+    failure: Failure,
     strips: &[Option<Arc<Strip>>],
 ) -> Step<Option<FailedRun>> {
     // A start that was found is not dropped for lack of the run that confirms it.
     runner.lift_limit();
     for (range, strip) in subject.ranges.iter().zip(strips) {
         let mut intervals = strip.iter().flat_map(|strip| strip.intervals());
-        let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, Failure::Damage)) else {
+        let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, failure)) else {
             continue;
         };
         let (condition, changes) = (range.condition(harmful.middle()), range.changes(harmful.middle()));
@@ -265,14 +276,11 @@ fn harmful_start(
                 Sought::Damage.settle(&scenario_with(&remedied(&subject.document, &fix.changes)?, &changes)?);
             Some((run, Work::of_run(run.0.steps)))
         })?;
-        if let Some((judged, Some(Violation::Unsafe))) = run {
-            return Ok(Some(FailedRun::example(
-                Failure::Damage,
-                condition,
-                changes,
-                judged,
-                Origin::Remains,
-            )));
+        if let Some((judged, violation)) = run
+            && failure.occurs_in(&judged)
+            && (failure != Failure::Damage || violation == Some(Violation::Unsafe))
+        {
+            return Ok(Some(FailedRun::example(failure, condition, changes, judged, Origin::Remains)));
         }
     }
     Ok(None)

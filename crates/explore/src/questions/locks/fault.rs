@@ -1,6 +1,6 @@
 //! The columns of a table, and the faults that stand for each.
 
-use document::model::FaultKind;
+use document::model::{Fault, FaultKind, Scenario};
 
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::claim::AddedFault;
@@ -55,6 +55,22 @@ impl LockFault {
             Self::DelayedWrite => "delayed-write",
             Self::ServerFailure => "server-failure",
             Self::Restart => "restart",
+        }
+    }
+
+    /// Returns the column that has faults of the same kind as this one of a scenario.
+    pub(crate) fn of_fault(fault: &Fault, scenario: &Scenario) -> Option<Self> {
+        match fault {
+            Fault::Pause(_) => Some(Self::Pause),
+            Fault::Delay(_) => Some(Self::DelayedWrite),
+            Fault::Partition(_) => Some(Self::Partition),
+            Fault::ClockJump(_) => Some(Self::ClockJump),
+            Fault::Failover(_) => Some(Self::ServerFailure),
+            Fault::Crash(crash) if scenario.lock.nodes().contains(&crash.on) => Some(Self::ServerFailure),
+            Fault::Crash(crash) if scenario.worker.iter().any(|worker| worker.name == crash.on) => {
+                Some(Self::Crash)
+            }
+            _ => None,
         }
     }
 

@@ -73,6 +73,19 @@ impl Badness {
             idle: Idle { is_endless: run.ends_idle, length: rounded_up(run.longest_idle) },
         }
     }
+
+    /// Returns the result for the data alone. A lost grant puts the data at risk if a store checks nothing.
+    pub(super) fn for_data(run: &Judged, scenario: &Scenario) -> Self {
+        let whole = Self::of(run, scenario);
+        let is_unguarded = whole.harm == Harm::LostGrant && scenario.store.iter().any(Store::checks_nothing);
+        Self {
+            harm: if run.assessment.is_unsafe { whole.harm } else { Harm::None },
+            data: whole.data,
+            is_at_risk: whole.is_at_risk || is_unguarded,
+            availability: Availability::Ok,
+            idle: Idle { is_endless: false, length: Span::ZERO },
+        }
+    }
 }
 
 /// Rounds up to two digits, and to whole milliseconds.

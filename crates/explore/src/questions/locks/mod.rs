@@ -2,6 +2,7 @@
 //! row is the document as it is.
 
 mod cell;
+mod damage;
 mod fault;
 mod found;
 mod job;
@@ -16,6 +17,7 @@ use document::{Document, Problem, Problems};
 use kernel::Span;
 
 pub use self::cell::Cell;
+pub(crate) use self::damage::{OwnLock, Shown};
 pub use self::fault::LockFault;
 pub(crate) use self::found::Harm;
 pub(crate) use self::job::Adjustment;

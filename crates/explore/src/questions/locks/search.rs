@@ -2,13 +2,13 @@
 //!
 //! A [tour](crate::kit::tour) of the column's faults gives the idle times. Unless it finds damage, the
 //! [probes](crate::kit::probe) try other lengths, and the holder is hit together with a server.
-//! The user's own lock then gets all other faults of that kind.
+//! The user's own lock then gets all other faults of that kind. The table of remedies asks only for the [first damage](Wanted).
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use document::model::{FaultKind, Scenario};
+use document::model::{FaultKind, Scenario, Store};
 use kernel::{SimTime, Span};
-use scenario::Data;
+use scenario::{Data, Judged, Trial};
 use serde_json::Value;
 
 use super::cell::document_of;
@@ -38,6 +38,55 @@ const OWN_STARTS: (u64, u64) = (2, 24);
 const OWN_COST: u64 = 1_000_000;
 /// Most work for a cell of the user's own lock, whose runs can have any length.
 const OWN_CELL: Work = Work::steps(15_000_000);
+
+/// Steps that each stage of the search for the first damage should take. Short runs get more starts than the least number.
+const DAMAGE_COST: u64 = 120_000;
+/// Least and most starts of the column's own faults in that search, all together.
+const DAMAGE_RUNS: (u64, u64) = (12, 24);
+/// The same for each fault of a further holder, of a holder with a server, and of any other process.
+const FURTHER_STARTS: (u64, u64) = (2, 8);
+const DAMAGE_JOINT_STARTS: (u64, u64) = (4, JOINT_STARTS);
+const OTHER_STARTS: (u64, u64) = (3, 8);
+
+/// The answer that the search of a column must give.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Wanted {
+    /// The worst run for the data, and the one in which nobody works for the longest time.
+    WorstRuns,
+    /// Any run with damage.
+    FirstDamage,
+}
+
+/// The catalogues of a row, which all its columns use.
+#[derive(Debug)]
+pub(super) struct Surveys {
+    /// Of the row without repeated writes.
+    survey: Survey,
+    pub(super) scenario: Scenario,
+    /// Of the row as it is. Only the user's own lock needs it.
+    as_it_is: OnceLock<Option<Survey>>,
+}
+
+impl Surveys {
+    /// Takes one simulation. Returns `None` if the lock is not granted even without a fault.
+    pub(super) fn of(row: &LockRow) -> Option<(Self, Work)> {
+        let (document, scenario) = (row.without_repeats()?, row.document.scenario().ok()?);
+        let (survey, work) = Survey::of(&document, Some(lengths(row, &scenario)))?;
+        survey.is_granted.then(|| (Self { survey, scenario, as_it_is: OnceLock::new() }, work))
+    }
+
+    /// Takes the steps of a run from one that has settled, which can be many times as long as the scenario. Returns them.
+    pub(super) fn measure(&mut self) -> u64 {
+        let settled = self.survey.calm.scenario().map_or(0, |calm| Trial::new(&calm).settle().steps);
+        self.survey.steps = self.survey.steps.max(Work::of_run(settled).steps);
+        self.survey.steps
+    }
+
+    /// The first call takes one simulation.
+    pub(super) fn as_it_is(&self, row: &LockRow) -> Option<&Survey> {
+        self.as_it_is.get_or_init(|| Some(Survey::of(&row.document, None)?.0)).as_ref()
+    }
+}
 
 /// Search for a [`Cell`], which can be interrupted after any run.
 #[derive(Clone, Debug)]
@@ -91,13 +140,9 @@ impl CellSearch {
 }
 
 fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<Found>> {
-    let prepared = runner.ask(&|| {
-        let (document, scenario) = (row.without_repeats()?, row.document.scenario().ok()?);
-        let (survey, work) = Survey::of(&document, Some(lengths(row, &scenario)))?;
-        survey.is_granted.then(|| (Arc::new((survey, scenario)), work))
-    })?;
-    let Some((survey, scenario)) = prepared.as_deref() else { return Ok(None) };
-    let mut column = Column { row, fault, survey, scenario, found: None };
+    let surveys = runner.ask(&|| Surveys::of(row).map(|(surveys, work)| (Arc::new(surveys), work)))?;
+    let Some(surveys) = surveys else { return Ok(None) };
+    let mut column = Column::new(row, &surveys, fault, Wanted::WorstRuns);
     let budget = if row.is_own() { OWN_CELL } else { Work::steps(u64::MAX) };
     runner.within(budget, |runner| column.search(runner))?;
     if let Some(found) = &mut column.found
@@ -133,21 +178,38 @@ fn lengths(row: &LockRow, scenario: &Scenario) -> Lengths {
 }
 
 /// The search of one column.
-struct Column<'a> {
+pub(super) struct Column<'a> {
     row: &'a LockRow,
+    surveys: &'a Surveys,
     fault: LockFault,
-    /// The row without repeated writes.
-    survey: &'a Survey,
-    scenario: &'a Scenario,
-    found: Option<Found>,
+    wanted: Wanted,
+    pub(super) found: Option<Found>,
+    /// The run of the worst sample.
+    pub(super) worst_run: Option<Judged>,
+    /// A run in which a holder applies its own write twice.
+    pub(super) repeat: Option<Hit>,
 }
 
-impl Column<'_> {
-    fn search(&mut self, runner: &mut Runner) -> Step<()> {
+impl<'a> Column<'a> {
+    pub(super) const fn new(
+        row: &'a LockRow,
+        surveys: &'a Surveys,
+        fault: LockFault,
+        wanted: Wanted,
+    ) -> Self {
+        Self { row, surveys, fault, wanted, found: None, worst_run: None, repeat: None }
+    }
+
+    pub(super) fn search(&mut self, runner: &mut Runner) -> Step<()> {
         let begun = runner.spent;
-        self.tour(runner, Self::common)?;
-        if self.row.is_own() {
-            self.tour(runner, Self::of_further_holders)?;
+        match self.wanted {
+            Wanted::WorstRuns => {
+                self.find_idlest(runner, Self::common)?;
+                if self.row.is_own() {
+                    self.find_idlest(runner, Self::of_further_holders)?;
+                }
+            }
+            Wanted::FirstDamage => self.find_damage(runner)?,
         }
         if !self.is_decided() {
             self.probe(runner)?;
@@ -160,6 +222,7 @@ impl Column<'_> {
         }
         if let Some(found) = &mut self.found {
             found.runs = runner.spent.runs - begun.runs;
+            found.repeated_write = self.repeat.as_ref().map(|hit| faults::repeated_write(&hit.fault));
             if runner.is_spent() && found.worst.badness.harm == Harm::None {
                 found.worst.badness.data = Data::Open;
             }
@@ -167,23 +230,62 @@ impl Column<'_> {
         Ok(())
     }
 
-    /// Returns true if no further run can be worse for the data.
+    /// Returns true if no further run can change the result for the data.
     fn is_decided(&self) -> bool {
-        self.found
-            .as_ref()
-            .is_none_or(|found| matches!(found.worst.badness.harm, Harm::Unjudged | Harm::Effects))
+        let Some(found) = &self.found else { return true };
+        match found.worst.badness.harm {
+            Harm::Unjudged | Harm::Effects => true,
+            Harm::StaleWrite => self.wanted == Wanted::FirstDamage,
+            Harm::None | Harm::NoLock | Harm::LostGrant => false,
+        }
+    }
+
+    const fn survey(&self) -> &'a Survey {
+        &self.surveys.survey
     }
 
     fn common(&self) -> Vec<Entry> {
-        self.fault.common(self.survey, self.scenario.lock.has_failover())
+        self.fault.common(self.survey(), self.surveys.scenario.lock.has_failover())
     }
 
     fn of_further_holders(&self) -> Vec<Entry> {
-        self.common().iter().flat_map(|entry| of_further_holders(entry, self.survey)).collect()
+        self.common().iter().flat_map(|entry| of_further_holders(entry, self.survey())).collect()
     }
 
-    fn tour(&mut self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<()> {
-        let mut tour = Tour::new(runner, &self.survey.calm, &|| faults(self), During::Hold)?;
+    fn tour(&self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<Tour> {
+        Tour::new(runner, &self.survey().calm, &|| faults(self), During::Hold)
+    }
+
+    /// Returns the number of starts for each of `faults` that fits a cost.
+    fn starts(&self, cost: u64, faults: u64, (least, most): (u64, u64)) -> u64 {
+        (cost / (faults * self.survey().steps).max(1)).clamp(least, most)
+    }
+
+    fn find_damage(&mut self, runner: &mut Runner) -> Step<()> {
+        let common = self.tour(runner, Self::common)?;
+        let runs = self.starts(DAMAGE_COST, 1, DAMAGE_RUNS).max(2 * common.count());
+        self.visit(runner, common, runs)?;
+        if self.is_decided() {
+            return Ok(());
+        }
+        let further = self.tour(runner, Self::of_further_holders)?;
+        let runs = further.count() * self.starts(DAMAGE_COST / 2, further.count(), FURTHER_STARTS);
+        self.visit(runner, further, runs)
+    }
+
+    fn visit(&mut self, runner: &mut Runner, mut tour: Tour, runs: u64) -> Step<()> {
+        for _ in 0..runs {
+            let Some(visit) = tour.next(runner)? else { break };
+            self.add(&tour, &visit);
+            if self.is_decided() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn find_idlest(&mut self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<()> {
+        let mut tour = self.tour(runner, faults)?;
         let runs = (RUNS_PER_FAULT * tour.count()).clamp(RUNS_MIN.0, RUNS_MIN.1);
         let least = runner.spent.plus(Work { runs, steps: COST });
         while runner.spent.runs < least.runs || runner.spent.steps < least.steps {
@@ -212,10 +314,17 @@ impl Column<'_> {
                 && self.fault.includes(entry)
         };
         let mut tour =
-            Tour::new(runner, &self.survey.calm, &|| self.survey.chosen(&is_chosen), During::Scenario)?;
-        for _ in 0..JOINT_STARTS * tour.count() {
+            Tour::new(runner, &self.survey().calm, &|| self.survey().chosen(&is_chosen), During::Scenario)?;
+        let starts = match self.wanted {
+            Wanted::WorstRuns => JOINT_STARTS,
+            Wanted::FirstDamage => self.starts(DAMAGE_COST, tour.count(), DAMAGE_JOINT_STARTS),
+        };
+        for _ in 0..starts * tour.count() {
             let Some(visit) = tour.next(runner)? else { break };
             self.add_if_worse(Hit::of(tour.entry(&visit), visit.at, visit.judged), false);
+            if self.is_decided() {
+                break;
+            }
         }
         Ok(())
     }
@@ -226,19 +335,20 @@ impl Column<'_> {
                 entry.fault.form,
                 Form::Pause | Form::PauseBeforeSend | Form::CUT_OFF | Form::Delay(..)
             );
-            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && self.row.is_own());
+            let probes_rivals = self.row.is_own() && self.wanted == Wanted::WorstRuns;
+            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && probes_rivals);
             has_lengths && is_target && entry.is_long && self.fault.includes(entry)
         };
         let probes = runner.ask(&|| {
-            let entries = self.survey.chosen(&is_probed).into_iter();
+            let entries = self.survey().chosen(&is_probed).into_iter();
             Some((
-                Arc::new(entries.filter_map(|entry| self.survey.probe(entry)).collect::<Vec<_>>()),
+                Arc::new(entries.filter_map(|entry| self.survey().probe(entry)).collect::<Vec<_>>()),
                 Work::default(),
             ))
         })?;
         let probes = probes.unwrap_or_default();
         if let Some((probe, (at, size))) = first_damage(runner, probes.iter(), Depth::QUICK)?
-            && let Some(hit) = self.survey.hit(runner, &probe.entry, at, span(size))?
+            && let Some(hit) = self.survey().hit(runner, &probe.entry, at, span(size))?
         {
             self.add_if_worse(hit, false);
         }
@@ -247,14 +357,19 @@ impl Column<'_> {
 
     /// Tries the faults of the column's kind as `search` does, on the scenario as it is.
     fn try_all_targets(&mut self, runner: &mut Runner) -> Step<()> {
-        let Some(survey) = Survey::ask(runner, &self.row.document)? else { return Ok(()) };
+        let Some(survey) = self.surveys.as_it_is(self.row) else { return Ok(()) };
         let is_of_kind = |entry: &Entry| self.fault.includes(entry);
         let count = survey.entries.iter().filter(|entry| is_of_kind(entry)).count() as u64;
-        let starts = (OWN_COST / (count * survey.steps).max(1)).clamp(OWN_STARTS.0, OWN_STARTS.1);
+        // If a store checks nothing, a start within a few milliseconds can do damage, so only the whole search may call it intact.
+        let is_unchecked = self.surveys.scenario.store.iter().any(Store::checks_nothing);
+        let is_at_risk = self.found.as_ref().is_some_and(|found| found.worst.badness.is_at_risk);
+        let starts = if self.wanted == Wanted::WorstRuns || (is_unchecked && !is_at_risk) {
+            self.starts(OWN_COST, count, OWN_STARTS)
+        } else {
+            self.starts(DAMAGE_COST, count, OTHER_STARTS)
+        };
         let damage = survey.damage(runner, &is_of_kind, starts)?;
-        if let Some(found) = &mut self.found {
-            found.repeated_write = damage.repeat.map(|hit| faults::repeated_write(&hit.fault));
-        }
+        self.repeat = damage.repeat;
         if let Some(hit) = damage.flaw {
             self.add_if_worse(hit, true);
         }
@@ -270,18 +385,24 @@ impl Column<'_> {
             repeats_writes,
             is_other_fault: false,
             end,
-            badness: Badness::of(&judged, self.scenario),
+            badness: match self.wanted {
+                Wanted::WorstRuns => Badness::of(&judged, &self.surveys.scenario),
+                Wanted::FirstDamage => Badness::for_data(&judged, &self.surveys.scenario),
+            },
         }
     }
 
     fn add(&mut self, tour: &Tour, visit: &Visit) {
         let entry = tour.entry(visit);
         let sample = self.sample(Hit::of(entry, visit.at, visit.judged), false);
+        if self.found.as_ref().is_none_or(|found| sample.badness > found.worst.badness) {
+            self.worst_run = Some(visit.judged);
+        }
         let one = Found {
             availability: sample.badness.availability,
             worst: sample.clone(),
             idlest: sample,
-            needs_no_fault: self.survey.is_unsafe,
+            needs_no_fault: self.survey().is_unsafe,
             starts: self.found.as_ref().map_or_else(|| self.claimed_starts(entry), |found| found.starts),
             runs: 1,
             repeated_write: None,
@@ -295,7 +416,7 @@ impl Column<'_> {
     /// A claim does not name its holder, so its starts end where there can be two.
     fn claimed_starts(&self, entry: &Entry) -> Steps {
         let (first, mut last) = entry.starts.hold;
-        for other in of_further_holders(entry, self.survey) {
+        for other in of_further_holders(entry, self.survey()) {
             let (acquired, _) = other.starts.hold;
             last = last.min(acquired - 1);
         }
@@ -306,12 +427,16 @@ impl Column<'_> {
     fn add_if_worse(&mut self, hit: Hit, repeats_writes: bool) {
         let can_differ = self.row.is_own() || hit.fault.form.is_joint();
         let is_other_fault = can_differ && !self.common().iter().any(|entry| is_like(entry, &hit));
+        let judged = hit.judged;
         let sample = Sample { is_other_fault, ..self.sample(hit, repeats_writes) };
-        if let Some(found) = &mut self.found
-            && sample.badness.harm > found.worst.badness.harm
-        {
+        let Some(found) = &mut self.found else { return };
+        let is_worse = match self.wanted {
+            Wanted::WorstRuns => sample.badness.harm > found.worst.badness.harm,
+            Wanted::FirstDamage => sample.badness > found.worst.badness,
+        };
+        if is_worse {
             found.availability = found.availability.max(sample.badness.availability);
-            found.worst = sample;
+            (found.worst, self.worst_run) = (sample, Some(judged));
         }
     }
 }

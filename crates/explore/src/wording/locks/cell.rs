@@ -143,6 +143,6 @@ impl Cell {
     }
 }
 
-pub(super) fn link(document: &Document) -> String {
+pub(crate) fn link(document: &Document) -> String {
     format!("#{}", Link::to_whole(document).fragment())
 }

@@ -58,8 +58,8 @@ impl LockReport<'_> {
         sentences.into_iter().flatten().collect()
     }
 
-    /// Says what the rows of presets do that the user's workers do not.
-    pub(super) fn differences(self) -> Option<String> {
+    /// Says what the rows of presets do that the user's workers do not; `None` if they run the same program.
+    pub fn differences(self) -> Option<String> {
         let LockTable { setup, rows } = self.table;
         if !setup.has_presets {
             return None;
@@ -70,15 +70,21 @@ impl LockReport<'_> {
             all.push("renew their lease".to_owned());
         }
         for adjustment in setup.adjustments() {
-            if let Adjustment::AddedRead(store) = adjustment {
-                all.push(format!("read {store} first"));
+            match adjustment {
+                Adjustment::AddedRead(store) => all.push(format!("read {store} first")),
+                Adjustment::AddedClaim(store) => all.push(format!("claim {store} first")),
+                Adjustment::AddedLock => all.push("take a lock".to_owned()),
+                Adjustment::AddedRelease => all.push("release the lock at the end".to_owned()),
+                Adjustment::AssumedWrites => all.push("write to a store".to_owned()),
+                _ => {}
             }
         }
         if setup.is_scheduled {
             all.push("run the job only once".to_owned());
         }
         let which = if rows.iter().any(LockRow::is_own) { "The other rows" } else { "These rows" };
-        (!all.is_empty()).then(|| format!("{which} {}; your workers do not.", join_words(&all, "and")))
+        (!all.is_empty())
+            .then(|| format!("{which} run another program than yours: they {}.", join_words(&all, "and")))
     }
 
     fn advice(self, standing: &Standing<'_>) -> String {

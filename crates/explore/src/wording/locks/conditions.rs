@@ -2,19 +2,13 @@
 
 use super::setup::REPEATS;
 use crate::kit::labels::faults::not_outlasted;
-use crate::questions::locks::{Adjustment, LockReport, LockRow};
+use crate::questions::locks::{LockReport, LockRow};
 
 impl LockReport<'_> {
-    /// Returns sentences about what the runs leave out, and about what they add to the user's job.
+    /// Returns sentences about what the runs leave out. [`LockReport::differences`] has what they add to the user's job.
     pub fn conditions(self) -> String {
         let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
         let mut sentences = Vec::from_iter(scenarios.find_map(|scenario| not_outlasted(&scenario)));
-        sentences.extend(self.differences());
-        for adjustment in self.table.setup.adjustments() {
-            if let Adjustment::AddedClaim(store) = adjustment {
-                sentences.push(format!("With the other locks, the job claims {store} first."));
-            }
-        }
         sentences.push(REPEATS.to_owned());
         sentences.join(" ")
     }

@@ -20,7 +20,7 @@ impl LockFault {
         }
     }
 
-    pub(super) const fn noun(self) -> &'static str {
+    pub(crate) const fn noun(self) -> &'static str {
         match self {
             Self::Pause => "a pause",
             Self::DelayedWrite => "a delayed write",

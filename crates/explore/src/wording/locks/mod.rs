@@ -6,3 +6,5 @@ mod conditions;
 mod faults;
 mod report;
 mod setup;
+
+pub(super) use cell::link;

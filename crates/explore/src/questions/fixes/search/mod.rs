@@ -1,5 +1,7 @@
 //! The rounds of a search for fixes, and their budgets.
 
+mod table;
+
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
@@ -7,17 +9,17 @@ use document::product::Evidence;
 use document::{Document, Problems};
 use scenario::{Assessment, Judged, Simulation, simulate, why};
 
-use super::breaks::Fixed;
 use super::candidate::{Attempt, Candidate, Tried};
+use super::cells::{Cells, Searched};
 use super::cost::cost;
 use super::exposure::{self, Exposure};
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
 use super::labels::left_out;
-use super::order::{FIRST, Order};
-use super::outage::blocked_run;
+use super::order::Order;
 use super::price::{Price, loses_host};
-use super::variations::{Range, described, harm, varied};
-use super::{Cost, Failure, Fix, Fixes, Purpose, choice};
+use super::rows::Rows;
+use super::variations::{Range, described, harm};
+use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
@@ -50,6 +52,11 @@ pub struct FixSearch {
     tried: Vec<Tried>,
     /// Indices of the candidates to offer, in order.
     listed: Vec<usize>,
+    rows: Rows,
+    /// The cells of the scenario as it is, and then those of the fixes.
+    cells: Vec<Cells>,
+    /// Steps for the table. They do not reduce those that are left for remedies.
+    table_steps: u64,
     /// Results of the finished rounds, without the fixes.
     found: Fixes,
     budget: u64,
@@ -69,14 +76,16 @@ enum Round {
     Exposed,
     /// Chooses the runs to repair.
     Goals,
+    /// Tries the checks at a store, and gives them their rows one by one.
+    Protections,
     /// Tries sets of this number of remedies.
     Remedies(usize),
     /// Varies the faults with each fix.
     Shares,
+    /// Searches the cells of the fixes, which decide their final order.
+    Cells,
     /// Searches the takeovers.
     Prices,
-    /// Looks for the limits of the fixes, which decide their final order.
-    Limits,
     Over,
 }
 
@@ -90,8 +99,8 @@ enum Output {
     Tried(Box<Tried>),
     /// With the index of the candidate.
     Varied(usize, Box<Fix>),
-    /// Without the fix if it does not serve its purpose.
-    Examined(usize, Option<Box<Fix>>),
+    /// With an index into [`FixSearch::cells`].
+    Cell(usize, Box<Searched>),
 }
 
 /// The first runs of the scenario.
@@ -110,6 +119,8 @@ impl FixSearch {
     pub const STEPS_MAX: u64 = 16_000_000;
     /// Maximum number of candidates in one round.
     const PARTS_MAX: u64 = 32;
+    /// Number of runs that the budget of a candidate should allow.
+    const RUNS_PER_CANDIDATE: u64 = 60;
     /// Number of runs that the search for a harmful fault takes whatever its budget.
     const EXPOSURE_RUNS_MIN: u64 = 10;
 
@@ -165,6 +176,9 @@ impl FixSearch {
             untried,
             tried,
             listed,
+            rows: Rows::default(),
+            cells: Vec::new(),
+            table_steps: 0,
             found,
             budget: Self::STEPS_MAX,
             is_budget_strict: false,
@@ -173,7 +187,8 @@ impl FixSearch {
 
     /// Limits the simulation steps of all runs together. Runs that have begun, and those for the cost of a
     /// fix that was found, still finish. With a small budget, a takeover has fewer samples than that of the data sheet.
-    /// So that no fix is left without its limits, the search for them can take up to a fifth of the budget for each fix.
+    /// It can also leave cells of the [table](FixSearch::table) unknown. The pause that decides the purpose of a check at a
+    /// store can take up to a fifth of the budget for each fix.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
         Self { budget, is_budget_strict: true, ..self }
@@ -215,11 +230,11 @@ impl FixSearch {
             Round::Exposure => {
                 0.15 + self.exposure.as_ref().map_or(1.0, CounterexampleSearch::progress) / 10.0
             }
-            Round::Exposed | Round::Goals => 0.25,
-            Round::Remedies(size) => 0.15 + size as f64 / 10.0,
-            Round::Shares => 0.5,
-            Round::Prices => 0.55,
-            Round::Limits => 0.6 + done * 0.4,
+            Round::Exposed | Round::Goals | Round::Protections => 0.25,
+            Round::Remedies(size) => 0.25 + size as f64 / 20.0,
+            Round::Shares => 0.45,
+            Round::Cells => 0.5 + self.share_of_cells() * 0.45,
+            Round::Prices => 0.95,
             Round::Over => 1.0,
         }
     }
@@ -234,9 +249,8 @@ impl FixSearch {
     pub fn result(&self) -> Fixes {
         let mut search = self.clone();
         search.collect();
-        let mut listed =
-            if search.round < Round::Prices { search.order().chosen() } else { search.listed.clone() };
-        search.order().sort(&mut listed);
+        let listed = search.complete_fixes();
+        search.found.steps += search.table_steps;
         search.found.runs += search.prices.iter().map(|price| price.work().runs).sum::<u64>();
         let Self { subject, goals, tried, found, .. } = search;
         let shares = subject.shares();
@@ -293,8 +307,13 @@ impl FixSearch {
         let subject = Arc::make_mut(&mut self.subject);
         for (runner, output) in results {
             self.found.runs += runner.spent.runs;
-            self.found.steps += runner.spent.steps;
-            self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
+            let is_for_table = match output {
+                Some(Output::Varied(..)) => self.round == Round::Protections,
+                Some(Output::Cell(..)) => true,
+                _ => false,
+            };
+            *if is_for_table { &mut self.table_steps } else { &mut self.found.steps } += runner.spent.steps;
+            self.found.is_cut_short |= runner.is_cut_short && matches!(output, Some(Output::Tried(_)));
             match output {
                 Some(Output::Written(written)) => {
                     let Written { at_duration, settled, calm, cost, flaw } = *written;
@@ -319,14 +338,10 @@ impl FixSearch {
                         shares.is_some_and(|(after, before)| after.is_like(&before, goal.run.failure));
                     fix.is_luck |=
                         fix.removes && is_as_frequent && self.tried[index].candidate.can_be_luck(goal);
-                    (self.tried[index].fix, self.tried[index].is_varied) =
-                        ((!is_worse).then_some(*fix), true);
+                    let is_kept = !is_worse || fix.is_own_fence();
+                    (self.tried[index].fix, self.tried[index].is_varied) = (is_kept.then_some(*fix), true);
                 }
-                Some(Output::Examined(index, Some(fix))) => self.tried[index].fix = Some(*fix),
-                // It has helped in its run, so it is not among those that were tried without success.
-                Some(Output::Examined(index, None)) => {
-                    (self.tried[index].fix, self.tried[index].phrase) = (None, None)
-                }
+                Some(Output::Cell(row, searched)) => self.cells[row].searched.push(*searched),
                 None => {}
             }
         }
@@ -401,12 +416,14 @@ impl FixSearch {
             Round::Exposure if self.exposure.is_some() => Round::Exposure,
             Round::Exposure => self.vary(Round::Exposed),
             Round::Exposed => self.choose_goals(),
-            Round::Goals => self.plan(1),
+            Round::Goals => self.try_protections(),
+            Round::Protections => self.show_protections(),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
             Round::Remedies(size @ (1 | 2)) => self.plan(size + 1),
             Round::Remedies(_) | Round::Shares => self.vary_with_fixes(),
-            Round::Prices => self.find_limits(),
-            Round::Limits | Round::Over => Round::Over,
+            Round::Cells => self.fill_cells(),
+            Round::Prices => self.take_prices(),
+            Round::Over => Round::Over,
         };
     }
 
@@ -528,55 +545,30 @@ impl FixSearch {
         // A fix of lint runs alone. It can get a scenario to work at all, whose runs are then too long for a small share.
         let first_of_lint = self.untried.iter().position(|candidate| candidate.of_lint.is_some());
         let together = first_of_lint.map_or(self.untried.len(), |place| place.max(1));
-        let count = (left / (60 * self.run_steps())).clamp(1, Self::PARTS_MAX).min(together as u64);
+        let count = (left / (Self::RUNS_PER_CANDIDATE * self.run_steps()))
+            .clamp(1, Self::PARTS_MAX)
+            .min(together as u64);
         let rest = self.untried.split_off(count as usize);
         for candidate in std::mem::replace(&mut self.untried, rest) {
-            let (subject, goal) = (self.subject.clone(), self.goals[candidate.goal].clone());
-            let durations = candidate.durations(&subject, &goal);
-            let task = move |runner: &mut Runner| {
-                let attempt = Attempt { subject: &subject, goal: &goal, candidate: &candidate };
-                Ok(Output::Tried(Box::new(attempt.run(runner, &durations)?)))
-            };
             // One candidate must leave something for those that wait.
-            self.add(left.div_ceil(count + u64::from(!self.untried.is_empty())).max(1), Arc::new(task));
+            self.attempt(candidate, left.div_ceil(count + u64::from(!self.untried.is_empty())).max(1));
         }
         Round::Remedies(size)
     }
 
-    /// Returns the steps for one of the listed fixes.
-    fn budget_of_fix(&self) -> u64 {
-        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 8)
-    }
-
-    /// Returns the steps for the limits of one of the listed fixes.
-    fn budget_of_limits(&self) -> u64 {
-        // Most fixes leave a part of their share, so those that no short answer shows do not reduce it.
-        let shown = self.listed.len().clamp(1, Purpose::ALL.len() * FIRST);
-        (self.left(100) / shown as u64).min(self.budget / 5)
-    }
-
-    /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
-    fn vary_with_fixes(&mut self) -> Round {
-        self.listed = self.order().chosen();
-        for (index, fix) in self.listed_fixes() {
-            if self.tried[index].is_varied {
-                continue;
-            }
-            let (subject, failure) = (self.subject.clone(), self.goals[fix.repairs].run.failure);
-            let part = move |runner: &mut Runner| {
-                let blocked = blocked_run(runner, &subject, &fix)?;
-                let mut fix = varied(runner, &subject, failure, &fix)?;
-                fix.still_breaks.extend(blocked);
-                Ok(Output::Varied(index, Box::new(fix)))
-            };
-            self.add(self.budget_of_fix() / 2, Arc::new(part));
-        }
-        if self.parts.is_empty() { self.start_prices() } else { Round::Shares }
+    fn attempt(&mut self, candidate: Candidate, budget: u64) {
+        let (subject, goal) = (self.subject.clone(), self.goals[candidate.goal].clone());
+        let durations = candidate.durations(&subject, &goal);
+        let task = move |runner: &mut Runner| {
+            let attempt = Attempt { subject: &subject, goal: &goal, candidate: &candidate };
+            Ok(Output::Tried(Box::new(attempt.run(runner, &durations)?)))
+        };
+        self.add(budget, Arc::new(task));
     }
 
     fn start_prices(&mut self) -> Round {
         let document = &self.subject.document;
-        let share = self.left(100) / 2 / (self.listed.len() as u64 + 1);
+        let share = self.left_with_table() / 2 / (self.listed.len() as u64 + 1);
         let budget = if self.is_budget_strict { share } else { u64::MAX };
         self.prices.push(Price::new(Some(document), budget));
         for (_, fix) in self.listed_fixes() {
@@ -588,7 +580,7 @@ impl FixSearch {
     }
 
     /// Replaces all estimates at once, so that no intermediate result compares one with the figure of a sheet.
-    fn take_prices(&mut self) {
+    fn take_prices(&mut self) -> Round {
         let subject = Arc::make_mut(&mut self.subject);
         let loses_host = loses_host(&subject.scenario);
         let prices = std::mem::take(&mut self.prices);
@@ -602,27 +594,6 @@ impl FixSearch {
             self.found.runs += price.work().runs;
             self.found.steps += price.work().steps;
         }
-    }
-
-    fn find_limits(&mut self) -> Round {
-        // By default, long runs for the prices must not leave the limits unexamined.
-        let without_prices = self.budget_of_limits();
-        self.take_prices();
-        let budget = if self.is_budget_strict { self.budget_of_limits() } else { without_prices };
-        let listed = self.listed_fixes();
-        let first_protection =
-            listed.iter().position(|(_, fix)| self.order().purpose(fix) == Purpose::Protect);
-        for (place, (index, fix)) in listed.into_iter().enumerate() {
-            // Most readers take the first of a purpose, so these are examined even if the budget is spent.
-            let is_first = place == 0 || Some(place) == first_protection;
-            let budget = if is_first { budget.max(self.budget / 5) } else { budget };
-            let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
-            let Some(fixed) = Fixed::new(&subject, &goal, &fix) else { continue };
-            let part = move |runner: &mut Runner| {
-                Ok(Output::Examined(index, fixed.examine(runner, &subject, &goal)?.map(Box::new)))
-            };
-            self.add(budget, Arc::new(part));
-        }
-        Round::Limits
+        Round::Over
     }
 }

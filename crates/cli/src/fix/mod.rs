@@ -1,19 +1,21 @@
 //! `fencepost fix`: lists the changes that repair damage, a lost or stuck lock, or a job without progress.
 
+mod grid;
+
 use std::fmt::Write as _;
 
 use anyhow::Result;
 use document::product::Snippet;
 use document::text::count;
 use document::{Document, ValueChange};
-use explore::{Fix, FixSearch, Fixes, Purpose, RemedyLines, report};
+use explore::{Fix, FixSearch, FixTable, Fixes, Purpose, RemedyLines, report};
 use scenario::code::code_of_remedies;
 use scenario::listing;
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
 use crate::args::{FixArgs, ListFormat};
-use crate::output::{print, write_output};
+use crate::output::{Styled, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 use crate::wrap::{item, paragraph};
 
@@ -22,36 +24,48 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
     let search =
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
-    let fixes = result(search.map_err(|problems| problems_error(&name, &problems))?)?;
+    let search = finished(search.map_err(|problems| problems_error(&name, &problems))?)?;
+    let (fixes, table) = (search.result(), search.table());
     let assumptions = listing::assumptions(&document, &scenario);
     let format = ListFormat::chosen(args.format, args.all);
     if format == ListFormat::Json {
         let mut json = report::fixes_json_with(&fixes, &assumptions);
         report::add_warning(&mut json, fixes.warning(&document).as_ref());
+        json["table"] = table.json(&fixes, &document);
         write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {
-        let mut text =
-            if format == ListFormat::Summary { summary(&document, &fixes) } else { table(&document, &fixes) };
+        let mut out = Styled::default();
+        let lead = if format == ListFormat::Summary { fixes.headline() } else { fixes.findings() };
+        out.push(&format!("{}\n{}", paragraph(&scenario.title), paragraph(&lead)));
+        if !fixes.fixes.is_empty() {
+            grid::push(&mut out, &table, &fixes);
+        }
+        let mut text = if format == ListFormat::Summary {
+            summary(&table, &fixes)
+        } else {
+            details(&document, &table, &fixes)
+        };
         for assumption in &assumptions {
             let _ = write!(text, "\n{}", paragraph(&assumption.text()));
             if fixes.needs_no_fix() {
                 text += &remedies_after(&assumption.changes, document.clone())?;
             }
         }
-        print(&format!("{}\n{text}", paragraph(&scenario.title)))?;
+        out.push(&text);
+        out.print()?;
     }
     Ok(CommandOutcome::Done)
 }
 
-fn result(mut search: FixSearch) -> Result<Fixes> {
+fn finished(mut search: FixSearch) -> Result<FixSearch> {
     while !search.parts().is_empty() && finish(search.parts())? {}
-    Ok(search.result())
+    Ok(search)
 }
 
 /// Returns the first remedy of each purpose for the scenario with these changes.
 fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<String> {
     changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
-    let fixes = result(FixSearch::of(&document)?)?;
+    let fixes = finished(FixSearch::of(&document)?)?.result();
     let mut out = String::new();
     for fix in Purpose::ALL.iter().filter_map(|purpose| fixes.recommended(*purpose).next()) {
         let RemedyLines { heading, limit, .. } = fixes.lines_of(fix);
@@ -71,31 +85,20 @@ fn changed_lines(document: &Document, fix: &Fix) -> String {
     out
 }
 
-/// Returns the best remedy for each purpose with its code, and the next ones with their limits.
-fn summary(document: &Document, fixes: &Fixes) -> String {
+/// Returns the options of each row.
+fn summary(table: &FixTable, fixes: &Fixes) -> String {
     if fixes.fixes.is_empty() {
         let last = "--all shows what was tried.".to_owned();
-        let lines = [fixes.headline()].into_iter().chain(fixes.caveats()).chain([last]);
-        return lines.map(|line| paragraph(&line)).collect();
+        return fixes.caveats().into_iter().chain([last]).map(|line| paragraph(&line)).collect();
     }
-    let mut out = paragraph(&fixes.headline()) + "\n";
-    for purpose in Purpose::ALL {
-        let mut all = fixes.recommended(*purpose);
-        let Some(best) = all.next() else { continue };
-        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(best);
-        let _ = write!(out, "{}\n{}", purpose.heading(), item(" * ", &heading));
-        out.extend([effect, price, limit].map(|line| item("   ", &line)));
-        out += &instructions(document, fixes, best);
-        for other in all {
-            let RemedyLines { heading, limit, .. } = fixes.lines_of(other);
-            out += &(item(" * Or: ", &heading) + &item("   ", &limit));
-        }
-        out.push('\n');
+    if table.rows.len() == 1 {
+        return "\n--all shows the changes that depend on lucky timing.\n".to_owned();
     }
-    for sentence in &fixes.caveats() {
-        out += &paragraph(sentence);
+    let mut out = String::from("\n");
+    for (place, index) in table.rows.iter().filter_map(|row| row.fix).enumerate() {
+        let _ = writeln!(out, "{}. {}", place + 1, options(&fixes.fixes[index]));
     }
-    out + "The options are for `fencepost run`. --all shows the details of each remedy.\n"
+    out + "\nThe options are for `fencepost run`. --all shows the details of each remedy.\n"
 }
 
 /// Returns the lines that say how to make a change: in a real system, and in the scenario.
@@ -123,9 +126,12 @@ fn snippets(fix: &Fix) -> String {
     out
 }
 
-fn table(document: &Document, fixes: &Fixes) -> String {
-    let mut out = paragraph(&fixes.findings()) + "\n";
-    for (index, fix) in fixes.fixes.iter().enumerate() {
+/// Returns all about each fix. Those with a row come first, and have its number.
+fn details(document: &Document, table: &FixTable, fixes: &Fixes) -> String {
+    let mut out = String::from("\n");
+    let mut order: Vec<usize> = table.rows.iter().filter_map(|row| row.fix).collect();
+    order.extend((0..fixes.fixes.len()).filter(|index| table.rows.iter().all(|row| row.fix != Some(*index))));
+    for (index, fix) in order.into_iter().map(|index| &fixes.fixes[index]).enumerate() {
         out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
             out += &item("   ", &line);
@@ -133,7 +139,7 @@ fn table(document: &Document, fixes: &Fixes) -> String {
         let _ = writeln!(
             out,
             "   Purpose: {}.\n{}",
-            fix.purpose(fixes).heading(),
+            table.heading(fix.purpose(fixes)),
             instructions(document, fixes, fix)
         );
     }
@@ -147,8 +153,8 @@ fn table(document: &Document, fixes: &Fixes) -> String {
             "Takeover after a crash without a change: {takeover}. Renewals per hour: {renewals}."
         ));
     }
-    for sentence in &fixes.caveats() {
-        out += &paragraph(sentence);
+    if fixes.fixes.is_empty() {
+        out.extend(fixes.caveats().iter().map(|sentence| paragraph(sentence)));
     }
     out += &paragraph(&format!("{} Runs: {}.", fixes.coverage(), count(fixes.runs)));
     out + &paragraph(&fixes.evidence.text())

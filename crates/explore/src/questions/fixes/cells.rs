@@ -1,0 +1,289 @@
+//! Searches the cells of the table for each fix, and derives from them what still breaks it.
+
+use std::sync::{Arc, OnceLock};
+
+use document::Document;
+use document::model::{Fault, Scenario};
+
+use super::goal::{Goal, Subject};
+use super::own_fault::Repaired;
+use super::table::{CellResult, FixCell, FixColumn};
+use super::{Failure, Fix, Origin};
+use crate::kit::runner::{Runner, Step};
+use crate::kit::trial::{remedied, scenario_with};
+use crate::questions::locks::{LockFault, OwnLock, Shown};
+
+/// The columns of a table, for the first run that went wrong.
+#[derive(Clone, Debug)]
+pub(super) struct Columns {
+    pub(super) all: Vec<FixColumn>,
+    pub(super) own_faults: Vec<Fault>,
+    /// The column of the table of locks that also has the own fault at other starts and sizes.
+    pub(super) merged: Option<FixColumn>,
+}
+
+impl Columns {
+    pub(super) fn of(subject: &Subject, goal: &Goal) -> Self {
+        let mut own_faults = goal.document.scenario().map(|scenario| scenario.fault).unwrap_or_default();
+        own_faults.retain(Fault::enabled);
+        let merged = match &own_faults[..] {
+            [only] if goal.run.failure == Failure::Damage => {
+                LockFault::of_fault(only, &subject.scenario).map(FixColumn::Fault)
+            }
+            _ => None,
+        };
+        let mut all = vec![FixColumn::ThisRun];
+        if !own_faults.is_empty() || subject.is_chosen {
+            all.push(merged.unwrap_or(FixColumn::OwnFault));
+        }
+        let others = LockFault::COLUMNS.iter().copied().map(FixColumn::Fault);
+        all.extend(others.filter(|column| Some(*column) != merged));
+        if subject.scenario.worker.iter().any(|worker| !worker.jobs().is_empty() && worker.repeats_writes()) {
+            all.push(FixColumn::OwnRetry);
+        }
+        Self { all, own_faults, merged }
+    }
+
+    /// Returns the columns that need a search of their own, in order.
+    pub(super) fn searched(&self) -> Vec<FixColumn> {
+        let mut searched = self.all.clone();
+        if self.merged.is_some() {
+            searched.insert(1, FixColumn::OwnFault);
+        }
+        searched
+    }
+}
+
+/// A document with a fix, or without one.
+#[derive(Debug)]
+pub(super) struct Remedied {
+    document: Option<Document>,
+    /// The first cell that needs it computes it.
+    lock: OnceLock<Option<OwnLock>>,
+}
+
+/// The result of the search for one cell.
+#[derive(Clone, Debug)]
+pub(super) struct Searched {
+    column: FixColumn,
+    cell: FixCell,
+    /// A run of this search in which the holder applies its own write twice.
+    repeat: Option<FixCell>,
+    /// The same fault without the fix, if the cell fails and that run does too.
+    unchanged: Option<FixCell>,
+    runs: u64,
+}
+
+impl Remedied {
+    pub(super) fn new(subject: &Subject, fix: Option<&Fix>) -> Self {
+        // The fault that stands for an operator has a fixed time, so it does not fit runs with other faults.
+        let document = match fix {
+            Some(fix) if fix.needs_operator() => None,
+            Some(fix) => remedied(&subject.document, &fix.changes),
+            None => Some(subject.document.clone()),
+        };
+        Self { document, lock: OnceLock::new() }
+    }
+
+    pub(super) fn scenario(&self) -> Option<Scenario> {
+        self.document.as_ref()?.scenario().ok()
+    }
+
+    pub(super) fn has_added_rival(&self) -> bool {
+        self.lock.get().is_some_and(|lock| lock.as_ref().is_some_and(OwnLock::has_added_rival))
+    }
+
+    fn lock(&self) -> Option<&OwnLock> {
+        self.lock.get_or_init(|| OwnLock::of(self.document.as_ref()?)).as_ref()
+    }
+
+    pub(super) fn search(
+        &self,
+        runner: &mut Runner,
+        (subject, goal): (&Subject, &Goal),
+        fix: Option<&Fix>,
+        column: FixColumn,
+    ) -> Step<Searched> {
+        let mut repeat = None;
+        let mut of_shown = |shown: Option<Shown>| {
+            let Some(shown) = shown else { return FixCell::untried(Failure::Damage) };
+            repeat = shown.repeat.as_deref().map(repeated_write);
+            FixCell::of_shown(shown)
+        };
+        let cell = match column {
+            FixColumn::ThisRun => this_run(runner, goal, fix)?,
+            FixColumn::OwnFault => self.own_fault(runner, goal, fix)?,
+            FixColumn::Fault(fault) => {
+                of_shown(self.lock().map_or(Ok(None), |lock| lock.under(runner, fault))?)
+            }
+            FixColumn::OwnRetry => {
+                of_shown(self.lock().map_or(Ok(None), |lock| lock.under_own_retry(runner))?)
+            }
+        };
+        let mut unchanged = None;
+        if let Some(run) = &cell.failed
+            && fix.is_some()
+            // The changes that add a worker would also add the fix.
+            && !self.has_added_rival()
+            && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
+        {
+            // A sample can miss for the scenario as it is what it has found for a fix. That must not pass for a new failure.
+            runner.lift_limit();
+            let judged = runner.settled(&|| remedied(&subject.document, &run.changes)?.scenario().ok())?;
+            unchanged = judged.map(|judged| {
+                FixCell::of_run(run.failure, run.condition.clone(), run.changes.clone(), judged)
+            });
+        }
+        let unchanged = unchanged.filter(|cell| cell.result == CellResult::Fails);
+        Ok(Searched { column, cell, repeat, unchanged, runs: runner.spent.runs })
+    }
+
+    fn own_fault(&self, runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
+        let this_run = this_run(runner, goal, fix)?;
+        let Some(fix) = fix.filter(|_| this_run.result == CellResult::Holds) else {
+            // The first column has this failure, so it is no limit of the fix.
+            return Ok(FixCell { failed: None, ..this_run });
+        };
+        match Repaired::new(goal, fix) {
+            Some(repaired) if !fix.needs_operator() => repaired.cell(runner, &this_run, self.lock()),
+            _ => Ok(FixCell::untried(goal.run.failure)),
+        }
+    }
+}
+
+fn repeated_write(shown: &Shown) -> FixCell {
+    let mut cell = FixCell::of_shown(Shown { pause_of_worker: None, ..shown.clone() });
+    if let Some(run) = &mut cell.failed {
+        run.origin = Origin::RepeatedWrite;
+    }
+    cell
+}
+
+/// Returns the cell for the run that went wrong. It needs a simulation only if the fix was made for another run.
+pub(super) fn this_run(runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
+    let run = &goal.run;
+    let Some(fix) = fix else { return Ok(FixCell::of_failed(run.clone())) };
+    let after = if fix.repairs == 0 {
+        Some(fix.after)
+    } else {
+        let limit = runner.lift_limit();
+        let after = runner.settle(&|| scenario_with(&remedied(&goal.document, &fix.changes)?, &[]))?;
+        runner.limit = limit;
+        after
+    };
+    let Some(after) = after else { return Ok(FixCell::untried(run.failure)) };
+    let mut cell = FixCell::of_run(run.failure, run.condition.clone(), run.changes.clone(), after);
+    if fix.repairs == 0 && !fix.removes {
+        cell.result = CellResult::Reduced;
+    }
+    Ok(cell)
+}
+
+/// The cells of one fix, or of the scenario as it is.
+#[derive(Clone, Debug)]
+pub(super) struct Cells {
+    /// Index of the candidate.
+    pub(super) tried: Option<usize>,
+    pub(super) remedied: Arc<Remedied>,
+    pub(super) searched: Vec<Searched>,
+}
+
+impl Cells {
+    pub(super) fn get(&self, column: FixColumn) -> Option<&FixCell> {
+        self.searched.iter().find(|searched| searched.column == column).map(|searched| &searched.cell)
+    }
+
+    /// Returns the cell of a column with all that is known about it, or `None` until that is complete. `all` are the cells of
+    /// all rows, those of the scenario as it is first.
+    pub(super) fn cell(
+        &self,
+        column: FixColumn,
+        columns: &Columns,
+        fix: Option<&Fix>,
+        all: &[Self],
+    ) -> Option<FixCell> {
+        let mut cell = self.get(column)?.clone();
+        let mut others: Vec<FixCell> = Vec::new();
+        if columns.merged == Some(column) {
+            let own = match self.get(FixColumn::OwnFault) {
+                Some(own) => own,
+                None if cell.result == CellResult::Fails => &cell.clone(),
+                None => return None,
+            };
+            // The fault with the narrowed size tells more, and so does the scenario's own run.
+            if own.reach.is_some_and(|reach| reach.round.is_some()) || fix.is_none() {
+                cell = FixCell { data: own.data.max(cell.data), ..own.clone() };
+            }
+            others.push(own.clone());
+        }
+        if column == FixColumn::OwnRetry {
+            let repeat = self.searched.iter().rev().find_map(|searched| searched.repeat.clone());
+            cell = repeat.unwrap_or(cell);
+        }
+        match fix {
+            Some(fix) if column == FixColumn::Fault(LockFault::ServerFailure) => {
+                let blocked = fix.still_breaks.iter().filter(|run| run.origin == Origin::New);
+                others.extend(blocked.cloned().map(FixCell::of_failed));
+            }
+            Some(_) => {}
+            None => {
+                let searched =
+                    all.iter().flat_map(|row| &row.searched).filter(|searched| searched.column == column);
+                others.extend(searched.filter_map(|searched| searched.unchanged.clone()));
+            }
+        }
+        let mut cell = others
+            .into_iter()
+            .fold(cell, |worst, other| if other.result > worst.result { other } else { worst });
+        // The first row's own fault is not varied, and a fix that makes those runs worse is not listed.
+        if fix.is_some() && column != FixColumn::OwnFault {
+            let before = all.first()?.cell(column, columns, None, all)?;
+            let has_worse_failure = before.result == CellResult::Fails && cell.failure < before.failure;
+            cell.is_new = match cell.result {
+                CellResult::Fails => {
+                    matches!(before.result, CellResult::Holds | CellResult::AtRisk) || has_worse_failure
+                }
+                CellResult::AtRisk => before.result == CellResult::Holds,
+                CellResult::Holds | CellResult::Unknown | CellResult::Reduced => false,
+            };
+        }
+        Some(cell)
+    }
+
+    /// Gives a fix the limits that its cells show, once all are finished.
+    pub(super) fn complete(&self, fix: &mut Fix, columns: &Columns, all: &[Self]) {
+        if columns.searched().into_iter().any(|column| self.get(column).is_none()) {
+            return;
+        }
+        let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
+        let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
+        // A cell has only its worst run, and damage can hide that the fix needs every server.
+        let blocked: Vec<_> = fix.still_breaks.drain(..).filter(|run| run.origin == Origin::New).collect();
+        for cell in &cells {
+            if let Some(mut run) = cell.failed.clone() {
+                if cell.is_new && run.origin == Origin::Remains {
+                    run.origin = Origin::New;
+                }
+                fix.still_breaks.push(run);
+            } else if cell.result == CellResult::Holds {
+                fix.claims.extend(cell.claims.iter().cloned());
+            }
+            if let Some(reach) = cell
+                .reach
+                .filter(|reach| reach.is_proven && reach.round.is_some() && cell.failure == Failure::Damage)
+            {
+                fix.limit = Some(reach.length);
+            }
+        }
+        for run in blocked {
+            if !fix.still_breaks.contains(&run) {
+                fix.still_breaks.push(run);
+            }
+        }
+        if fix.is_defeated() || cells.iter().all(|cell| cell.result != CellResult::Unknown) {
+            let is_other =
+                |searched: &&Searched| matches!(searched.column, FixColumn::Fault(_) | FixColumn::OwnRetry);
+            fix.other_faults = self.searched.iter().filter(is_other).map(|searched| searched.runs).sum();
+        }
+    }
+}

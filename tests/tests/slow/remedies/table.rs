@@ -1,0 +1,333 @@
+//! The table of remedies against faults.
+
+use document::Document;
+use document::remedies::RemedyKind as Kind;
+use explore::CellResult::{Fails, Holds, Unknown};
+use explore::{
+    Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, LockTable, Purpose,
+};
+use fencepost_tests::documents::untitled;
+use fencepost_tests::sweeps;
+use kernel::Span;
+use scenario::Data;
+
+use super::{changed, document, settled};
+
+const PAUSE: FixColumn = FixColumn::Fault(LockFault::Pause);
+
+/// A finished search.
+struct Answer {
+    fixes: Fixes,
+    table: FixTable,
+}
+
+impl Answer {
+    fn of(document: &Document) -> Self {
+        let mut search = FixSearch::of(document).unwrap();
+        while !search.advance(u64::MAX) {}
+        Self { fixes: search.result(), table: search.table() }
+    }
+
+    fn kinds(&self, row: &FixTableRow) -> Vec<Kind> {
+        row.fix
+            .iter()
+            .flat_map(|index| &self.fixes.fixes[*index].remedies)
+            .map(|remedy| remedy.kind)
+            .collect()
+    }
+
+    fn find(&self, kind: Kind) -> Option<&FixTableRow> {
+        self.table.rows.iter().find(|row| self.kinds(row).contains(&kind))
+    }
+
+    fn row(&self, kind: Kind) -> &FixTableRow {
+        let all: Vec<_> = self.table.rows.iter().map(|row| self.kinds(row)).collect();
+        self.find(kind).unwrap_or_else(|| panic!("no {kind:?} in {all:?}"))
+    }
+
+    fn cell<'a>(&self, row: &'a FixTableRow, column: FixColumn) -> &'a FixCell {
+        row.cells[self.table.columns.iter().position(|one| *one == column).unwrap()].as_ref().unwrap()
+    }
+
+    /// Returns the marks of a row in the columns that are shown.
+    fn marks(&self, row: &FixTableRow) -> String {
+        self.table
+            .shown_columns()
+            .into_iter()
+            .map(|column| row.cells[column].as_ref().unwrap().result.mark())
+            .collect()
+    }
+
+    fn shown(&self) -> Vec<&str> {
+        self.table.shown_columns().into_iter().map(|column| self.table.columns[column].name()).collect()
+    }
+}
+
+/// Two workers that write one item under a row in PostgreSQL, and never send a write again.
+fn job(changes: &[(&str, &str)]) -> Document {
+    let text = r#"
+        duration = "500s"
+        lock = { kind = "postgres-row", ttl = "4m" }
+        store = [{ name = "data", kind = "unfenced" }]
+        fault = [{ id = "f", kind = "partition", from = "workers", to = "lock", at = "8s", for = "35s" }]
+        [[worker]]
+        name = "A"
+        store_timeout = "10000h"
+        program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "120s" }, { write = "data" }] }, { release = "job" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    untitled(text, changes)
+}
+
+const BLIND: (&str, &str) =
+    ("worker.A.program", "[{ acquire = 'job' }, { work = '20s' }, { write = 'data' }, { release = 'job' }]");
+
+mod laws {
+    use super::*;
+
+    /// The refuter attacks the claims of the cells that hold.
+    #[test]
+    fn each_cell_replays_as_its_result_and_each_limit_is_a_cell() {
+        let (mut failing, mut wrong) = (0, Vec::new());
+        for (name, document) in crate::remedies::laws::sample(sweeps::count_of(16)) {
+            let answer = Answer::of(&document);
+            assert!(answer.table.rows.len() <= 7 && answer.table.is_filled(), "{name}");
+            for row in &answer.table.rows {
+                for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
+                    let Some(changes) = &cell.changes else {
+                        assert_eq!(cell.result, Unknown, "{name}");
+                        continue;
+                    };
+                    let run = settled(&FixCell::run(&document, changes).unwrap());
+                    let is_wrong = match cell.result {
+                        Fails => !cell.failure.occurs_in(&run),
+                        Holds => cell.failure.occurs_in(&run) || run.assessment.is_unsafe,
+                        _ => false,
+                    };
+                    failing += usize::from(cell.result == Fails);
+                    if is_wrong {
+                        wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), column.name()));
+                    }
+                }
+                let Some(fix) = row.fix.map(|index| &answer.fixes.fixes[index]) else { continue };
+                let is_limit = |(column, cell): &(&FixColumn, &FixCell)| {
+                    cell.result == Fails && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
+                };
+                for (column, cell) in
+                    answer.table.columns.iter().zip(row.cells.iter().flatten()).filter(is_limit)
+                {
+                    if fix.removes && fix.still_breaks.iter().all(|run| run.condition != cell.condition) {
+                        wrong.push(format!("{name}: {} hides {}", fix.name, column.name()));
+                    }
+                }
+            }
+        }
+        assert!(wrong.is_empty() && failing > 10, "{wrong:#?}");
+    }
+
+    #[test]
+    fn no_cell_holds_in_which_compare_finds_damage() {
+        let (mut holding, mut wrong) = (0, Vec::new());
+        for (name, document) in crate::remedies::laws::sample(sweeps::count_of(4)) {
+            let answer = Answer::of(&document);
+            for row in &answer.table.rows {
+                let changes = row.fix.map_or(&[][..], |index| &answer.fixes.fixes[index].changes);
+                for fault in LockFault::COLUMNS {
+                    if answer.cell(row, FixColumn::Fault(*fault)).result != Holds {
+                        continue;
+                    }
+                    holding += 1;
+                    let own = LockTable::new(&changed(&document, changes), &[LockTable::OWN], None).unwrap();
+                    let mut search = own.rows[0].search(*fault);
+                    while !search.advance(u64::MAX) {}
+                    if search.result().unwrap().data == Data::Damaged {
+                        wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), fault.name()));
+                    }
+                }
+            }
+        }
+        assert!(wrong.is_empty() && holding > 0, "{wrong:#?}");
+    }
+}
+
+#[test]
+fn the_first_chapter_shows_what_defeats_each_remedy() {
+    let answer = Answer::of(&document("double-charge", &[]));
+    assert_eq!(
+        answer.shown(),
+        ["this-run", "pause", "delayed-write", "partition", "clock-jump", "server-failure", "own-retry"]
+    );
+    let rows: Vec<_> = answer.table.rows.iter().map(|row| (answer.kinds(row), answer.marks(row))).collect();
+    let expected = [
+        (vec![], "✗✗✗✗✗✗✗"),
+        (vec![Kind::Versions], "✓✓✓✓✓✓✓"),
+        (vec![Kind::UniqueKey], "✓✓✓✓✓✓✓"),
+        (vec![Kind::Fence], "✓✓✓✗✓✓✗"),
+        (vec![Kind::Fence, Kind::Etcd], "✓✓✓✓✓✓✗"),
+        (vec![Kind::StopOnLoss, Kind::CheckBeforeWrite], "✓✗✗✗!✓✗"),
+        (vec![Kind::LongerLease], "✓✗✗✗✗✓✗"),
+    ];
+    assert_eq!(rows, expected.map(|(kinds, marks)| (kinds, marks.to_owned())));
+    assert_eq!(answer.row(Kind::LongerLease).reach, Some(Span::from_secs(9)));
+}
+
+#[test]
+fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
+    let mut search = FixSearch::of(&document("redis", &[])).unwrap();
+    let (mut names, mut first_at) = (Vec::new(), None);
+    while !search.advance(25) {
+        let fixes = search.result();
+        let now: Vec<_> = search
+            .table()
+            .rows
+            .iter()
+            .map(|row| (row.fix.map(|index| fixes.fixes[index].name.clone()), row.purpose))
+            .collect();
+        assert!(now.starts_with(&names), "{names:?}, and then {now:?}");
+        if now.len() > 1 {
+            first_at.get_or_insert(fixes.steps);
+        }
+        names = now;
+    }
+    assert_eq!(names.len(), 7);
+    assert!(first_at.unwrap() * 5 < search.result().steps, "{first_at:?}");
+}
+
+#[test]
+fn a_controller_in_an_outage_sees_how_far_a_longer_deadline_reaches() {
+    let document = document("k8s-api-restart", &[]);
+    let answer = Answer::of(&document);
+    assert_eq!(answer.shown(), ["this-run", "own-fault"], "no remedy changes the other columns");
+    let row = &answer.table.rows[1];
+    assert_eq!((answer.kinds(row), answer.marks(row).as_str()), (vec![Kind::LongerDeadline], "✓✗"));
+    let (reach, mut fixed) = (row.reach.unwrap(), changed(&document, &answer.fixes.fixes[0].changes));
+    let id = document.scenario().unwrap().fault[0].id().to_owned();
+    let mut losses = |length: Span| -> u64 {
+        fixed.set(&format!("fault.{id}.for"), &document::Dur(length).to_string()).unwrap();
+        let at = |start: u64| {
+            fixed.set(&format!("fault.{id}.at"), &format!("{start}ms")).unwrap();
+            settled(&fixed).losses
+        };
+        (5_000..12_000).step_by(97).map(at).sum()
+    };
+    assert!(losses(reach) == 0 && losses(reach.scaled(11, 10)) > 0, "{reach:?}");
+}
+
+#[test]
+fn a_job_that_outlasts_its_lease_without_a_fault_gets_its_correction_first() {
+    let text = r#"
+        duration = "120s"
+        lock = { kind = "message-queue", ttl = "30s" }
+        store = [{ name = "db", kind = "external-api" }]
+        [[worker]]
+        name = "A"
+        client = "sqs-consumer"
+        program = [{ acquire = "m" }, { work = "45s" }, { write = "db" }, { release = "m" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    let answer = Answer::of(&untitled(text, &[]));
+    assert_eq!(answer.table.rows[1].purpose, Some(Purpose::Prevent));
+    assert_eq!(answer.table.heading(Purpose::Prevent), Purpose::Prevent.heading());
+    assert!(!answer.table.columns.contains(&FixColumn::OwnFault));
+    assert_eq!(answer.cell(answer.row(Kind::IdempotencyKeys), PAUSE).result, Holds);
+}
+
+#[test]
+fn a_holder_that_gives_up_early_tries_for_longer_and_another_lock_has_new_damage() {
+    let answer = Answer::of(&job(&[("worker.A.renew", "{ every = '5s', give_up = { after = '20s' } }")]));
+    let first = &answer.table.rows[1];
+    assert_eq!(answer.kinds(first), [Kind::GiveUpLater]);
+    assert_eq!(answer.fixes.fixes[first.fix.unwrap()].after.losses, 0);
+    let restart = FixColumn::Fault(LockFault::Restart);
+    let (before, after) =
+        (answer.cell(&answer.table.rows[0], restart), answer.cell(answer.row(Kind::ConnectionLock), restart));
+    assert_eq!((before.result, after.result, after.is_new), (Holds, Fails, true));
+}
+
+#[test]
+fn one_clock_does_not_hold_against_every_jump() {
+    let answer = Answer::of(&job(&[
+        BLIND,
+        ("lock", "{ kind = 'postgres-row', ttl = '30s', timestamps = 'client' }"),
+        ("worker.A.client", "shedlock"),
+        ("worker.A.every", "100s"),
+        ("duration", "199s"),
+        ("fault", "[{ id = 'f', kind = 'clock-jump', on = 'B', at = '8s', by = '90s' }]"),
+    ]));
+    assert_eq!(answer.shown()[..2], ["this-run", "clock-jump"]);
+    assert!(answer.marks(answer.row(Kind::OneClock)).starts_with("✓✗"));
+}
+
+#[test]
+fn a_longer_lease_fails_if_the_clock_of_a_waiting_worker_jumps() {
+    let answer = Answer::of(&job(&[
+        ("lock", "{ kind = 'dynamodb-item', ttl = '60s' }"),
+        ("worker.A.renew", "{ automatic = false, give_up = 'never', on_loss = 'retry' }"),
+        ("fault", "[]"),
+    ]));
+    assert_eq!(
+        answer.cell(answer.row(Kind::LongerLease), FixColumn::Fault(LockFault::ClockJump)).result,
+        Fails
+    );
+}
+
+#[test]
+fn a_unique_key_that_would_reject_nothing_is_not_offered() {
+    let document = job(&[
+        BLIND,
+        ("lock.ttl", "30s"),
+        ("duration", "179s"),
+        ("worker.A.renew", "{ automatic = false, give_up = 'never', on_loss = 'retry' }"),
+        ("worker.A.every", "60s"),
+        ("worker.A.wait", "skip"),
+        ("fault", "[{ id = 'f', kind = 'pause', on = 'A', at = '8s', for = '120s' }]"),
+    ]);
+    let (answer, run) = (Answer::of(&document), settled(&document));
+    assert_eq!((run.assessment.is_unsafe, run.verdict.duplicates), (true, 0));
+    assert!(
+        answer.fixes.fixes.iter().flat_map(|fix| &fix.remedies).all(|remedy| remedy.kind != Kind::UniqueKey)
+    );
+    assert!(answer.find(Kind::Fence).is_some());
+}
+
+#[test]
+fn a_job_that_hangs_gets_a_maximum_run_time_whatever_its_library() {
+    for (lock, client) in [("{ kind = 'consul' }", "consul-lock"), ("{ kind = 'etcd' }", "etcd-mutex")] {
+        let document = job(&[
+            BLIND,
+            ("lock", lock),
+            ("worker.A.client", client),
+            ("worker.A.sidecar", "wrapper"),
+            ("duration", "90s"),
+            ("fault", "[{ id = 'f', kind = 'pause', on = 'A', at = '8s' }]"),
+        ]);
+        let answer = Answer::of(&document);
+        let fix = &answer.fixes.fixes[answer.row(Kind::LimitRenewals).fix.unwrap()];
+        assert_eq!(
+            (answer.fixes.failures[0].failure <= Failure::Stuck, fix.after.ends_idle),
+            (true, false),
+            "{client}"
+        );
+    }
+}
+
+#[test]
+fn a_longer_lease_fails_if_both_faults_last_longer() {
+    let answer = Answer::of(&document("stale-read", &[]));
+    assert_eq!(answer.cell(answer.row(Kind::LongerLease), FixColumn::OwnFault).result, Fails);
+}
+
+#[test]
+fn a_cell_without_budget_does_not_hold() {
+    let mut search = FixSearch::of(&document("redis", &[])).unwrap().with_budget(40_000);
+    while !search.advance(u64::MAX) {}
+    let answer = Answer { fixes: search.result(), table: search.table() };
+    assert!(answer.table.rows.len() > 1);
+    assert!(answer.table.rows.iter().all(|row| answer.cell(row, PAUSE).result != Holds));
+}
