@@ -9,6 +9,7 @@ use crate::panels::chapter_bar::ChapterBar;
 use crate::panels::compare::Compared;
 use crate::panels::faults::{Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
+use crate::panels::fixes::CellRun;
 use crate::panels::header::Header;
 use crate::panels::lesson::LessonPanel;
 use crate::panels::new_scenario::NewDialog;
@@ -140,6 +141,7 @@ fn Page(room: Room) -> impl IntoView {
     let has_dragged = Memo::new(move |before| before == Some(&true) || session.is_held());
     let invites_drag = move || !has_dragged.get() && is_guided.get() && place.get() == Some(0);
     let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
+    let finder = FixFinder::from_context();
     let new = NewDialog::new();
     let dock = NodeRef::new();
     let dock_height = height_of(dock);
@@ -150,6 +152,7 @@ fn Page(room: Room) -> impl IntoView {
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
             class:playing=playback.is_running class:intro=playback.is_introduction class:invites-drag=invites_drag class:trying=move || session.is_trying_fault()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
+            class:showing-cell=move || finder.shown.read().is_some()
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <Show when=move || is_guided.get()><ChapterBar /></Show>
             <GoalBar new />
@@ -159,6 +162,7 @@ fn Page(room: Room) -> impl IntoView {
                 <AttackButtons />
                 <Show when=move || !playground.is_open.get()><FenceSwitch /></Show>
             </Verdict>
+            <CellRun />
             <CardsBelowVerdict />
             <div class="dock" node_ref=dock>
                 <Palette />

@@ -47,9 +47,11 @@ async fn a_comparison_survives_apply_undo_and_its_link(page: &Page) {
     page.click("#fence-switch").await;
     page.click("#find-fixes").await;
     // The remedy that is compared need not be the one that is applied.
-    page.click("#fixes li:first-child [aria-label^=Compare]").await;
+    page.click("#remedy-2").await;
+    page.click("#remedies [aria-label^=Compare]").await;
     page.element(OTHER).await;
-    page.click(crate::fixes::APPLY_PROTECTION).await;
+    page.click(crate::fixes::FIRST_REMEDY).await;
+    page.click(crate::fixes::APPLY).await;
     shows(page, [&fixed, &original]).await;
     page.element(".compared-verdict.bad").await;
     page.click("#undo").await;

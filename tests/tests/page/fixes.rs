@@ -1,43 +1,76 @@
-//! The tab Fixes: three short remedies, and the rest on request. A remedy is applied as one undo step.
+//! The tab Fixes: a table of remedies against faults, whose cells show their runs. A remedy is applied as one undo step.
+
+use fantoccini::key::Key;
 
 use crate::accessibility::findings;
 use crate::driver::{UNFENCED_BILLING, on_link};
+use crate::page::Page;
 
-/// The button that applies the remedy below the second heading.
-pub(crate) const APPLY_PROTECTION: &str = "#fixes li:has(h3):not(:first-child) .main";
+/// The name of the first remedy, and the button that applies the open one.
+pub(crate) const FIRST_REMEDY: &str = "#remedy-1";
+pub(crate) const APPLY: &str = "#remedies .chip.main";
+
+async fn search_ends(page: &Page) {
+    page.shown("the end", "return document.querySelector('#remedies[aria-busy=false]') !== null").await;
+}
 
 #[test]
-fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
-    on_link("fixes", UNFENCED_BILLING, async |page| {
-        let visible = async |css: &str| {
-            page.number(&format!(
-                "return [...document.querySelectorAll('{css}')].filter(e => e.checkVisibility()).length"
-            ))
-            .await as usize
-        };
+fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
+    on_link("fix-table", "#v=1&story=double-charge", async |page| {
+        page.resize(1440, 820).await;
+        let watch = "window.tops = {}; window.moved = [];
+            new MutationObserver(() => document.querySelectorAll('#remedies .row-button').forEach(row => {
+                const top = row.getBoundingClientRect().top;
+                if ((tops[row.id] ??= top) !== top) moved.push(row.id);
+            })).observe(document.body, { childList: true, subtree: true })";
+        page.run(watch, vec![]).await;
         page.click("#find-fixes").await;
-        page.element("#fixes-more").await;
-        page.shown("the end", "return document.querySelector('#fixes-status').textContent === ''").await;
-        let all = page.texts("#fixes li").await.len();
-        assert!(all > 2, "{all} remedies");
-        assert_eq!(
-            page.texts("#fixes li h3").await,
-            explore::Purpose::ALL.iter().map(|purpose| purpose.heading()).collect::<Vec<_>>()
-        );
-        assert_eq!(
-            [visible("#fixes li").await, visible("#fixes .effect").await, visible("#fixes-evidence").await],
-            [all, 2, 0]
-        );
-        assert_eq!([visible("#fixes .limit").await, visible("#fixes .main").await], [all, 2]);
-        page.click("#fixes .alternative summary").await;
-        assert_eq!(visible("#fixes .main").await, 3);
-        page.click("#fixes-more").await;
-        assert_eq!([visible("#fixes .effect").await, visible("#fixes-evidence").await], [all, 1]);
+        search_ends(&page).await;
+        assert_eq!(page.strings("return moved", vec![]).await, [""; 0]);
+        assert_eq!(page.texts("#remedies .row-button").await.len(), 7);
+        let below = "return document.querySelector('#remedies').getBoundingClientRect().bottom
+            - document.querySelector('#fixes').getBoundingClientRect().bottom";
+        assert!(page.number(below).await <= 0.0);
+        let fence = page.attrs("#remedies tr:has(#remedy-3) td button", "data-result").await;
+        assert_eq!(fence, ["holds", "holds", "holds", "fails", "holds", "holds", "fails"]);
         assert_eq!(findings(&page).await, [""; 0]);
         page.screenshot("look-fixes").await;
 
-        page.click("#fixes .good .chip.main").await;
-        page.wait_for("an empty list", &0, async || visible("#fixes li").await).await;
+        let state = "return [location.hash, JSON.stringify(localStorage)]";
+        let before = page.strings(state, vec![]).await;
+        page.click("#remedy-3-1").await;
+        page.element("#cell-verdict.good").await;
+        for key in [Key::Right, Key::Right, Key::Enter] {
+            page.press_key(key).await;
+        }
+        page.element("#remedy-3-3[aria-current]").await;
+        page.element("#cell-verdict.bad").await;
+        page.seen("#cell-run .stage").await;
+        assert_eq!(page.texts(APPLY).await.len(), 1);
+        assert_eq!(findings(&page).await, [""; 0]);
+        page.screenshot("look-fixes-cell").await;
+        page.press_key(Key::Escape).await;
+        page.shown("the scenario", "return document.querySelector('#cell-run') === null").await;
+        page.shows_run_of("double-charge", None, &[]).await;
+        assert_eq!(page.strings(state, vec![]).await, before);
+        page.cannot_undo().await;
+
+        page.resize(390, 800).await;
+        page.click("#remedy-3-3").await;
+        page.seen("#cell-verdict.bad").await;
+        assert_eq!(page.number("return document.scrollingElement.scrollWidth - innerWidth").await, 0.0);
+        page.click("#cell-back").await;
+        page.shown("the cell", "return document.activeElement.id === 'remedy-3-3'").await;
+    });
+}
+
+#[test]
+fn the_first_remedy_is_safe_for_every_start_time() {
+    on_link("fixes", UNFENCED_BILLING, async |page| {
+        page.click("#find-fixes").await;
+        page.click(FIRST_REMEDY).await;
+        page.click(APPLY).await;
+        page.shown("no table", "return document.querySelector('#remedies') === null").await;
         page.select("a-pause").await;
         let is_safe = "return document.querySelector('#outcomes-text').textContent.match(/^(?!.*twice).*no damage/) !== null";
         page.shown("a band without damage", is_safe).await;

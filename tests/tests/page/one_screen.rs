@@ -198,12 +198,13 @@ fn a_failover_leads_to_its_deciding_vote() {
 
 #[test]
 fn redis_breaks_and_is_fixed() {
-    within(4, "first-redis", async |user| {
+    within(5, "first-redis", async |user| {
         user.press("#story").await;
         user.press(".story-card[data-story='redis'] [data-do='open']").await;
         user.page.element("#verdict.bad").await;
         user.press("#find-fixes").await;
-        user.press(crate::fixes::APPLY_PROTECTION).await;
+        user.press(crate::fixes::FIRST_REMEDY).await;
+        user.press(crate::fixes::APPLY).await;
         user.page.element("#verdict.good").await;
     });
 }

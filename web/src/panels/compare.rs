@@ -116,6 +116,7 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
         focused_event: Memo::new(|_| None),
         differs: compare.differs(|divergence| &divergence.other),
         height,
+        is_main: false,
     };
     let ctx = TimelineContext::new(source, session, Zoom::from_context());
     let has_run = move || compare.problem().is_none();

@@ -124,6 +124,7 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
                 {move || if is_finished() { "Copy as Markdown" } else if locks.is_running() { "Cancel" } else { "Continue" }}
             </button>
         </div>
+        <p id="locks-program">{text(locks, |filled| filled.table.report(&[]).differences().unwrap_or_default())}</p>
         <table hidden=has_no_table aria-busy=move || locks.is_running().to_string()>
             <caption class="hint">"Each cell has its worst sampled run."</caption>
             <thead><tr>

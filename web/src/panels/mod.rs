@@ -11,7 +11,7 @@ mod export;
 pub(crate) mod faults;
 pub(crate) mod fence;
 mod field;
-mod fixes;
+pub(crate) mod fixes;
 mod gallery;
 pub(crate) mod header;
 mod history;

@@ -153,7 +153,7 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
 pub(super) fn FixButton() -> impl IntoView {
     let session = Session::from_context();
     let tabs = OpenTab::from_context();
-    let finder: FixFinder = expect_context();
+    let finder = FixFinder::from_context();
     let playing = Playback::from_context().is_running;
     let playground = Playground::from_context();
     // The playground asks the user to do that work.

@@ -66,7 +66,7 @@ pub(crate) struct TimelineContext {
     /// The same two with the latest move of a drag: see [`Self::live`].
     live_run: Memo<Shared<Run>>,
     live_layout: Memo<Shared<Layout>>,
-    /// False for the compared run.
+    /// False for the compared run, and for that of a cell.
     is_main: bool,
     /// Arrow of the write that is on its way during a playback.
     flight_path: Memo<Option<FlightPath>>,
@@ -100,24 +100,25 @@ pub(crate) struct TimelineSource {
     pub(crate) differs: Memo<Vec<usize>>,
     /// Height that the lanes should fill; `None` for their natural height.
     pub(crate) height: Signal<Option<f64>>,
+    /// True if a gesture on it can edit the session's document.
+    pub(crate) is_main: bool,
 }
 
 impl TimelineSource {
     /// Returns the session's run.
     pub(crate) fn of(session: Session, differs: Memo<Vec<usize>>, height: Signal<Option<f64>>) -> Self {
-        Self { run: session.run, focused_event: session.focused_event, differs, height }
+        Self { run: session.run, focused_event: session.focused_event, differs, height, is_main: true }
     }
 }
 
 impl TimelineContext {
     pub(crate) fn new(source: TimelineSource, session: Session, zoom: Zoom) -> Self {
-        let TimelineSource { run, focused_event, differs, height } = source;
+        let TimelineSource { run, focused_event, differs, height, is_main } = source;
         let root = NodeRef::<html::Div>::new();
         let focused_timing = RwSignal::new(None::<timing_controls::FocusedTiming>);
         let needs_handles =
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
         let playback = Playback::from_context();
-        let is_main = run == session.run;
         let picked = RwSignal::new(None::<Shared<Picked>>);
         let layouts =
             Layouts::new(session, zoom, run, layouts::options(width_of(root), height), needs_handles);

@@ -6,6 +6,7 @@ mod message;
 mod other_changes;
 mod page_searches;
 mod pool;
+mod remedies;
 mod running;
 mod task;
 mod tuning;
@@ -24,10 +25,9 @@ use crate::ui::timer::now;
 pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
+pub(crate) use remedies::{CodeSample, Remedies, Remedy, RemedyCell};
 pub(crate) use running::enable_page_searches;
-pub(crate) use task::{
-    AssumptionRow, AttemptReport, CodeSample, FixList, FixRow, OtherFaults, Report, Status, Task,
-};
+pub(crate) use task::{AssumptionRow, AttemptReport, OtherChange, OtherFaults, Report, Status, Task};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};
 

@@ -1,19 +1,18 @@
-//! The changes that the list of fixes has besides the remedies: those for risky settings, the scenario without each fault,
+//! The changes that the tab Fixes has without a search for remedies: those for risky settings, the scenario without each fault,
 //! and with each protection switched, where that has another outcome.
 
 use document::lint::Finding;
 use document::model::Scenario;
-use document::text::capitalised;
 use document::{Document, Owner, Path, ValueChange};
 use scenario::simulate;
 use scenario::why::{Counterfactual, Difference, otherwise};
 
-use super::task::FixRow;
+use super::task::OtherChange;
 use crate::state::changes::change_phrases;
 use crate::state::sentences::in_page_words;
 
-pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<FixRow> {
-    let mut alternatives: Vec<FixRow> = otherwise(document, &simulate(scenario))
+pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<OtherChange> {
+    let mut alternatives: Vec<OtherChange> = otherwise(document, &simulate(scenario))
         .into_iter()
         .filter(|other| other.differs.as_ref().is_none_or(|numbers| !numbers.is_empty()))
         .map(|other| alternative(document, other))
@@ -26,7 +25,7 @@ pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<FixRow> {
         if let Some(same) = alternatives.iter().position(|other| other.document == row.document) {
             row = alternatives.remove(same);
         }
-        rows.push(FixRow { risk: in_page_words(&finding.problem.message), ..row });
+        rows.push(OtherChange { risk: in_page_words(&finding.problem.message), ..row });
     }
     rows.extend(alternatives);
     rows
@@ -53,22 +52,21 @@ fn risks(document: &Document, scenario: &Scenario) -> Vec<Finding> {
     risks
 }
 
-fn alternative(document: &Document, other: Counterfactual) -> FixRow {
+fn alternative(document: &Document, other: Counterfactual) -> OtherChange {
     let tell = |differs: &Difference| {
         format!("{} {} → {}", differs.number.label(), differs.now.text(), differs.then.text())
     };
     let numbers = other.differs.iter().flatten().map(tell).collect::<Vec<_>>().join("; ");
     let effect = other.headline.sentence;
-    FixRow { lines: [effect, numbers, String::new()], ..row(document, other.what, &other.edits) }
+    OtherChange { effect, numbers, ..row(document, other.what, &other.edits) }
 }
 
-fn row(document: &Document, name: String, edits: &[(String, String)]) -> FixRow {
+fn row(document: &Document, name: String, edits: &[(String, String)]) -> OtherChange {
     let mut changed = document.clone();
     let is_change = !edits.is_empty() && edits.iter().all(|(path, value)| changed.set(path, value).is_ok());
-    FixRow {
-        heading: capitalised(&name),
+    OtherChange {
         name,
         document: if is_change { changed.to_toml() } else { String::new() },
-        ..FixRow::default()
+        ..OtherChange::default()
     }
 }

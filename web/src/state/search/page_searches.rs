@@ -4,20 +4,17 @@ use ::figure::{Drawing, Figure, Files, Options};
 use document::text::count;
 use document::{Document, Problems};
 use explore::{
-    AttackRows, AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault,
-    LockTable, PlaygroundGoal, Purpose, RemedyLines, RepairSearch, SearchAnswer, StripSearch,
-    UnneededCardSearch,
+    AttackRows, AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, LockFault, LockTable,
+    PlaygroundGoal, RepairSearch, SearchAnswer, StripSearch, UnneededCardSearch,
 };
-use scenario::code::code_of_remedies;
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions};
 
 use super::bands::{BandQuestion, BandTask};
 use super::other_changes;
+use super::remedies::RemedySearch;
 use super::running::{Moment, Search};
-use super::task::{AssumptionRow, AttemptReport, CodeSample, FixList, FixRow, Report, Task};
-use crate::state::changes::change_phrases;
-use crate::state::sentences::in_page_words;
+use super::task::{AssumptionRow, AttemptReport, Report, Task};
 
 /// Maximum number of simulations for a counterexample: some seconds.
 const COUNTEREXAMPLE_RUNS: u64 = 4_000;
@@ -34,15 +31,11 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         Task::Bands(BandTask { document, question: BandQuestion::Attacks { goal } }) => {
             Box::new(AttackRows::new(&parse(document)?, &PlaygroundGoal::ALL[*goal]).map_err(text)?)
         }
-        Task::Fixes { document } => {
-            let document = parse(document)?;
-            let search = FixSearch::of(&document);
-            Box::new((search.map_err(text)?.with_budget(FixSearch::STEPS_MAX), document))
-        }
+        Task::Fixes { document } => Box::new(RemedySearch::new(parse(document)?).map_err(text)?),
         Task::OtherChanges { document } => {
             let document = parse(document)?;
             let rows = other_changes::rows(&document, &document.scenario().map_err(text)?);
-            Box::new(Some(Report::Fixes(FixList { rows, ..FixList::default() })))
+            Box::new(Some(Report::OtherChanges(rows)))
         }
         Task::Assumptions { document } => {
             let document = parse(document)?;
@@ -95,21 +88,6 @@ impl Search for CellSearch {
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
         (moment == Moment::End).then(|| Report::LockCell(self.save()))
-    }
-}
-
-impl Search for (FixSearch, Document) {
-    fn step(&mut self, _: f64) -> bool {
-        self.0.advance(1)
-    }
-
-    fn share_done(&self) -> f64 {
-        self.0.progress()
-    }
-
-    /// The list appears at the end, when its order is final, so that no row moves to another place.
-    fn report(&mut self, moment: Moment) -> Option<Report> {
-        (moment == Moment::End).then(|| Report::Fixes(fix_list(&self.1, &self.0.result())))
     }
 }
 
@@ -198,52 +176,6 @@ fn assumption_row(Assumption { sentence, otherwise, changes, .. }: Assumption) -
         sentence,
         otherwise,
         edits: changes.into_iter().map(|change| (change.path, change.value)).collect(),
-    }
-}
-
-fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
-    let row = |(place, fix): (usize, &Fix)| {
-        let mut document = original.clone();
-        fix.apply(&mut document).ok()?;
-        let RemedyLines { heading, effect, price, limit, precondition, .. } = fixes.lines_of(fix);
-        Some(FixRow {
-            name: fix.name.clone(),
-            heading,
-            purpose: if place == 0 { fix.purpose(fixes).heading().to_owned() } else { String::new() },
-            precondition,
-            samples: code_of_remedies(original, &fix.remedies)
-                .into_iter()
-                .map(|sample| CodeSample {
-                    title: sample.title().to_owned(),
-                    file: sample.file.to_owned(),
-                    text: sample.text,
-                })
-                .collect(),
-            lines: [effect, price, limit].map(|line| in_page_words(&line)),
-            details: format!("{} {}.", fixes.effect_of(fix), change_phrases(original, &document).join(". ")),
-            snippets: fix
-                .snippets()
-                .into_iter()
-                .map(|snippet| (snippet.place.to_owned(), snippet.text))
-                .collect(),
-            is_complete: fixes.is_complete(fix),
-            risk: String::new(),
-            document: document.to_toml(),
-        })
-    };
-    FixList {
-        summary: in_page_words(&if fixes.fixes.is_empty() { fixes.findings() } else { fixes.headline() }),
-        caveats: in_page_words(&fixes.caveats().join(" ")),
-        details: [fixes.repeated_writes(), Some(fixes.coverage()), Some(fixes.evidence.text())]
-            .into_iter()
-            .flatten()
-            .map(|text| in_page_words(&text))
-            .collect(),
-        rows: Purpose::ALL
-            .iter()
-            .flat_map(|purpose| fixes.recommended(*purpose).enumerate())
-            .filter_map(row)
-            .collect(),
     }
 }
 

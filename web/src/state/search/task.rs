@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::bands::{BandTask, SentBand};
 use super::message::json;
+use super::remedies::Remedies;
 use super::tuning::{Advice, CurvePoint, Goal, Sheet};
 
 /// A question. Documents are in TOML, and ranges such as `fault.gc.at=0s..20s`.
@@ -120,7 +121,8 @@ pub(crate) enum Report {
         bands: Vec<SentBand>,
         further_attack: Option<String>,
     },
-    Fixes(FixList),
+    Remedies(Box<Remedies>),
+    OtherChanges(Vec<OtherChange>),
     Assumptions(Vec<AssumptionRow>),
     /// The result in words. If faults were found: the document with them, and the id of the first.
     Counterexample {
@@ -175,46 +177,18 @@ impl OtherFaults {
     }
 }
 
-/// Fixes in words, the best first.
+/// A change that needs no search for remedies.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct FixList {
-    pub(crate) summary: String,
-    /// Sentences below the list: the assumptions of an import, and what the model leaves out.
-    pub(crate) caveats: String,
-    /// Paragraphs behind *More*: the varied values, the repeated writes, and the basis of the product's model.
-    pub(crate) details: Vec<String>,
-    pub(crate) rows: Vec<FixRow>,
-}
-
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct FixRow {
-    /// Noun phrase, for a comparison.
+pub(crate) struct OtherChange {
+    /// Noun phrase.
     pub(crate) name: String,
-    /// Imperative.
-    pub(crate) heading: String,
-    /// Heading of the remedy's purpose, if it is the best one for that purpose; otherwise empty.
-    pub(crate) purpose: String,
-    pub(crate) precondition: String,
-    /// Code that the change needs.
-    pub(crate) samples: Vec<CodeSample>,
-    /// Effect, price, and limits.
-    pub(crate) lines: [String; 3],
-    /// The effect with all details, and the changes in the words of *Setup*.
-    pub(crate) details: String,
-    /// Settings in the product's syntax, each after its place.
-    pub(crate) snippets: Vec<(String, String)>,
-    pub(crate) is_complete: bool,
+    /// The headline of the changed run, and its numbers that differ.
+    pub(crate) effect: String,
+    pub(crate) numbers: String,
     /// Finding of the linter that the change answers; may be empty.
     pub(crate) risk: String,
     /// The document with the change; empty for a risk without a fix.
     pub(crate) document: String,
-}
-
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct CodeSample {
-    pub(crate) title: String,
-    pub(crate) file: String,
-    pub(crate) text: String,
 }
 
 /// An [`Attempt`](explore::Attempt) in words.
