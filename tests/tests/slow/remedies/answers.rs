@@ -250,7 +250,14 @@ fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
     let document = fencepost_tests::case("sql", Some("two-steps")).document;
     let fixes = finished(FixSearch::of(&document).unwrap());
     let lease = of_kind(&fixes, RemedyKind::LongerLease);
-    assert!(lease.still_breaks[0].condition.starts_with("A's pause lasts 14."), "{lease:?}");
+    assert_eq!(options(&lease.changes), ["lock.ttl=15s"]);
+    let broken = changed(&changed(&document, &lease.changes), &lease.still_breaks[0].changes);
+    let scenario = broken.scenario().unwrap();
+    let pause = scenario.fault.iter().find(|fault| fault.enabled()).unwrap();
+    assert_eq!(pause.kind(), FaultKind::Pause);
+    assert!(pause.span().unwrap().0 < Span::from_secs(15), "{pause:?}");
+    assert!(settled(&broken).assessment.is_unsafe);
+    assert_eq!(lease.limit, None);
     assert!(!fixes.is_complete(lease));
 }
 

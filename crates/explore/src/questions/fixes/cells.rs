@@ -9,6 +9,7 @@ use super::goal::{Goal, Subject};
 use super::own_fault::Repaired;
 use super::table::{CellResult, FixCell, FixColumn};
 use super::{Failure, Fix, Origin};
+use crate::kit::claim::{Claim, Scope};
 use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{remedied, scenario_with};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
@@ -274,6 +275,13 @@ impl Cells {
             {
                 fix.limit = Some(reach.length);
             }
+        }
+        // A merged cell shows one run. If that is not the one with the longer own fault, a claim still records it.
+        if let Some(run) = self.get(FixColumn::OwnFault).and_then(|own| own.failed.as_ref())
+            && fix.still_breaks.iter().all(|shown| shown.changes != run.changes)
+        {
+            let claim = Claim::of_size(Scope::of(run.claim.scope.varied.clone()), run.failure, None);
+            fix.claims.push(claim.about(&run.claim.subject).shown_by(run.changes.clone()));
         }
         for run in blocked {
             if !fix.still_breaks.contains(&run) {
