@@ -3,6 +3,7 @@
 use fantoccini::key::Key;
 
 use crate::accessibility::findings;
+use crate::appearance::wait_two_frames;
 use crate::driver::{UNFENCED_BILLING, on_link};
 use crate::page::Page;
 
@@ -51,16 +52,22 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
         page.screenshot("look-fixes-cell").await;
         page.press_key(Key::Escape).await;
         page.shown("the scenario", "return document.querySelector('#cell-run') === null").await;
-        page.shows_run_of("double-charge", None, &[]).await;
         assert_eq!(page.strings(state, vec![]).await, before);
         page.cannot_undo().await;
 
         page.resize(390, 800).await;
+        wait_two_frames(&page).await;
         page.click("#remedy-3-3").await;
-        page.seen("#cell-verdict.bad").await;
-        assert_eq!(page.number("return document.scrollingElement.scrollWidth - innerWidth").await, 0.0);
+        page.element("#cell-verdict.bad").await;
+        let overflow = "return document.scrollingElement.scrollWidth - document.scrollingElement.clientWidth";
+        assert_eq!(page.number(overflow).await, 0.0);
         page.click("#cell-back").await;
         page.shown("the cell", "return document.activeElement.id === 'remedy-3-3'").await;
+
+        // This opens the list of events in place of the table.
+        page.resize(1440, 820).await;
+        wait_two_frames(&page).await;
+        page.shows_run_of("double-charge", None, &[]).await;
     });
 }
 
