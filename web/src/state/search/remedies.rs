@@ -13,7 +13,7 @@ use crate::state::sentences::in_page_words;
 /// A [`FixTable`] in words.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Remedies {
-    /// What goes wrong, unless the banner says that.
+    /// The failure in words, unless the banner names it.
     pub(crate) summary: String,
     /// Headings of all columns, and the indices of those that tell something.
     pub(crate) titles: Vec<String>,
@@ -52,9 +52,9 @@ pub(crate) struct Remedy {
     pub(crate) name: String,
     /// Empty until the search is over, because it begins with an estimate.
     pub(crate) cost: String,
-    /// What the change needs in a real system, and the risks that no cell shows.
+    /// The preconditions of the change in a real system, and the risks that no cell shows.
     pub(crate) condition: String,
-    /// What still breaks it.
+    /// The faults that still break it.
     pub(crate) limit: String,
     /// Lines that it removes from the programs and adds to them.
     pub(crate) program: Vec<String>,
