@@ -174,6 +174,20 @@ fn the_first_chapter_shows_what_defeats_each_remedy() {
     assert_eq!(answer.row(Kind::LongerLease).reach, Some(Span::from_secs(9)));
 }
 
+/// The restarted server issues A's token again. That does damage only at a few starts of the crash.
+#[test]
+fn a_fence_does_not_hold_if_a_short_crash_of_a_server_repeats_a_token() {
+    let document = document("operator", &[]);
+    let answer = Answer::of(&document);
+    assert!(answer.table.rows.len() > 1);
+    for row in &answer.table.rows {
+        let cell = answer.cell(row, FixColumn::Fault(LockFault::ServerFailure));
+        assert_eq!((cell.result, cell.data), (Fails, Data::Damaged), "{:?}", answer.kinds(row));
+        let run = FixCell::run(&document, cell.changes.as_ref().unwrap()).unwrap();
+        assert_eq!(settled(&run).assessment.data, Data::Damaged);
+    }
+}
+
 #[test]
 fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
     let mut search = FixSearch::of(&document("redis", &[])).unwrap();

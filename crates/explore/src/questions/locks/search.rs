@@ -2,7 +2,8 @@
 //!
 //! A [tour](crate::kit::tour) of the column's faults gives the idle times. Unless it finds damage, the
 //! [probes](crate::kit::probe) try other lengths, and the holder is hit together with a server.
-//! The user's own lock then gets all other faults of that kind. The table of remedies asks only for the [first damage](Wanted).
+//! The user's own lock then gets all other faults of that kind. The table of remedies asks only for the [first damage](Wanted),
+//! and takes fewer starts unless the data depend on the timing.
 
 use std::sync::{Arc, OnceLock};
 
@@ -47,6 +48,8 @@ const DAMAGE_RUNS: (u64, u64) = (12, 24);
 const FURTHER_STARTS: (u64, u64) = (2, 8);
 const DAMAGE_JOINT_STARTS: (u64, u64) = (4, JOINT_STARTS);
 const OTHER_STARTS: (u64, u64) = (3, 8);
+/// Number of starts of each fault of the servers that show if the lock service can lose a grant.
+const LOSS_STARTS: u64 = 4;
 
 /// The answer that the search of a column must give.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -63,6 +66,8 @@ pub(super) struct Surveys {
     /// Of the row without repeated writes.
     survey: Survey,
     pub(super) scenario: Scenario,
+    /// Steps of a run, by which the search for the first damage chooses its number of starts.
+    measured_steps: u64,
     /// Of the row as it is. Only the user's own lock needs it.
     as_it_is: OnceLock<Option<Survey>>,
 }
@@ -72,14 +77,17 @@ impl Surveys {
     pub(super) fn of(row: &LockRow) -> Option<(Self, Work)> {
         let (document, scenario) = (row.without_repeats()?, row.document.scenario().ok()?);
         let (survey, work) = Survey::of(&document, Some(lengths(row, &scenario)))?;
-        survey.is_granted.then(|| (Self { survey, scenario, as_it_is: OnceLock::new() }, work))
+        let measured_steps = survey.steps;
+        survey
+            .is_granted
+            .then(|| (Self { survey, scenario, measured_steps, as_it_is: OnceLock::new() }, work))
     }
 
     /// Takes the steps of a run from one that has settled, which can be many times as long as the scenario. Returns them.
     pub(super) fn measure(&mut self) -> u64 {
         let settled = self.survey.calm.scenario().map_or(0, |calm| Trial::new(&calm).settle().steps);
-        self.survey.steps = self.survey.steps.max(Work::of_run(settled).steps);
-        self.survey.steps
+        self.measured_steps = self.survey.steps.max(Work::of_run(settled).steps);
+        self.measured_steps
     }
 
     /// The first call takes one simulation.
@@ -220,6 +228,9 @@ impl<'a> Column<'a> {
         if !self.is_decided() && self.row.is_own() {
             self.try_all_targets(runner)?;
         }
+        if self.wanted == Wanted::FirstDamage && self.seems_safe() && self.depends_on_timing(runner)? {
+            self.confirm(runner)?;
+        }
         if let Some(found) = &mut self.found {
             found.runs = runner.spent.runs - begun.runs;
             found.repeated_write = self.repeat.as_ref().map(|hit| faults::repeated_write(&hit.fault));
@@ -240,6 +251,44 @@ impl<'a> Column<'a> {
         }
     }
 
+    fn seems_safe(&self) -> bool {
+        !self.is_decided() && self.found.as_ref().is_some_and(|found| !found.worst.badness.is_at_risk)
+    }
+
+    /// Returns true if a start within a few milliseconds can do damage, because a store cannot tell two holders apart: it checks
+    /// nothing, or the servers can forget a grant and issue its token again.
+    fn depends_on_timing(&self, runner: &mut Runner) -> Step<bool> {
+        let Surveys { survey, scenario, .. } = self.surveys;
+        if scenario.store.iter().any(Store::checks_nothing) {
+            return Ok(true);
+        }
+        if !LockFault::OF_SERVERS.contains(&self.fault) {
+            return Ok(false);
+        }
+        let faults =
+            || LockFault::OF_SERVERS.map(|fault| fault.common(survey, scenario.lock.has_failover())).concat();
+        let mut tour = Tour::new(runner, &survey.calm, &faults, During::Hold)?;
+        for _ in 0..LOSS_STARTS * tour.count() {
+            let Some(visit) = tour.next(runner)? else { break };
+            if visit.judged.verdict.lost_acks > 0 {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Adds the worst run of the search that the table of locks makes, so that the two tables agree.
+    fn confirm(&mut self, runner: &mut Runner) -> Step<()> {
+        let mut whole = Self::new(self.row, self.surveys, self.fault, Wanted::WorstRuns);
+        whole.search(runner)?;
+        self.repeat = self.repeat.take().or(whole.repeat);
+        if let Some((found, judged)) = whole.found.zip(whole.worst_run) {
+            let Sample { fault, role, at, repeats_writes, .. } = found.worst;
+            self.add_if_worse(Hit { fault, role, at, judged }, repeats_writes);
+        }
+        Ok(())
+    }
+
     const fn survey(&self) -> &'a Survey {
         &self.surveys.survey
     }
@@ -258,7 +307,11 @@ impl<'a> Column<'a> {
 
     /// Returns the number of starts for each of `faults` that fits a cost.
     fn starts(&self, cost: u64, faults: u64, (least, most): (u64, u64)) -> u64 {
-        (cost / (faults * self.survey().steps).max(1)).clamp(least, most)
+        let steps = match self.wanted {
+            Wanted::WorstRuns => self.survey().steps,
+            Wanted::FirstDamage => self.surveys.measured_steps,
+        };
+        (cost / (faults * steps).max(1)).clamp(least, most)
     }
 
     fn find_damage(&mut self, runner: &mut Runner) -> Step<()> {
@@ -360,13 +413,9 @@ impl<'a> Column<'a> {
         let Some(survey) = self.surveys.as_it_is(self.row) else { return Ok(()) };
         let is_of_kind = |entry: &Entry| self.fault.includes(entry);
         let count = survey.entries.iter().filter(|entry| is_of_kind(entry)).count() as u64;
-        // If a store checks nothing, a start within a few milliseconds can do damage, so only the whole search may call it intact.
-        let is_unchecked = self.surveys.scenario.store.iter().any(Store::checks_nothing);
-        let is_at_risk = self.found.as_ref().is_some_and(|found| found.worst.badness.is_at_risk);
-        let starts = if self.wanted == Wanted::WorstRuns || (is_unchecked && !is_at_risk) {
-            self.starts(OWN_COST, count, OWN_STARTS)
-        } else {
-            self.starts(DAMAGE_COST, count, OTHER_STARTS)
+        let starts = match self.wanted {
+            Wanted::WorstRuns => self.starts(OWN_COST, count, OWN_STARTS),
+            Wanted::FirstDamage => self.starts(DAMAGE_COST, count, OTHER_STARTS),
         };
         let damage = survey.damage(runner, &is_of_kind, starts)?;
         self.repeat = damage.repeat;
