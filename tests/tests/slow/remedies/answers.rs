@@ -257,6 +257,7 @@ fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
     assert_eq!(pause.kind(), FaultKind::Pause);
     assert!(pause.span().unwrap().0 < Span::from_secs(15), "{pause:?}");
     assert!(settled(&broken).assessment.is_unsafe);
+    assert_eq!(lease.still_breaks[0].condition, "A's pause lasts longer");
     assert_eq!(lease.limit, None);
     assert!(!fixes.is_complete(lease));
 }

@@ -8,8 +8,7 @@ use document::model::{Fault, Scenario};
 use super::goal::{Goal, Subject};
 use super::own_fault::Repaired;
 use super::table::{CellResult, FixCell, FixColumn};
-use super::{Failure, Fix, Origin};
-use crate::kit::claim::{Claim, Scope};
+use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{remedied, scenario_with};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
@@ -141,10 +140,11 @@ impl Remedied {
 
     fn own_fault(&self, runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
         let this_run = this_run(runner, goal, fix)?;
-        let Some(fix) = fix.filter(|_| this_run.result == CellResult::Holds) else {
-            // The first column has this failure, so it is no limit of the fix.
+        // The first column has this failure, so it is no limit of the fix.
+        if this_run.result != CellResult::Holds {
             return Ok(FixCell { failed: None, ..this_run });
-        };
+        }
+        let Some(fix) = fix else { return Ok(this_run) };
         match Repaired::new(goal, fix) {
             Some(repaired) if !fix.needs_operator() => repaired.cell(runner, &this_run, self.lock()),
             _ => Ok(FixCell::untried(goal.run.failure)),
@@ -211,8 +211,8 @@ impl Cells {
                 None if cell.result == CellResult::Fails => &cell.clone(),
                 None => return None,
             };
-            // The fault with the narrowed size tells more, and so does the scenario's own run.
-            if own.reach.is_some_and(|reach| reach.round.is_some()) || fix.is_none() {
+            // The scenario's own fault tells more than another one of its kind.
+            if own.failed.as_ref().is_some_and(FailedRun::varies_own_fault) || fix.is_none() {
                 cell = FixCell { data: own.data.max(cell.data), ..own.clone() };
             }
             others.push(own.clone());
@@ -258,8 +258,9 @@ impl Cells {
         }
         let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
         let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
-        // A cell has only its worst run, and damage can hide that the fix needs every server.
-        let blocked: Vec<_> = fix.still_breaks.drain(..).filter(|run| run.origin == Origin::New).collect();
+        // A cell has only one run. That can hide that the fix needs every server, or the pause that decides its purpose.
+        let is_kept = |run: &FailedRun| run.origin == Origin::New || run.pauses_worker();
+        let kept: Vec<_> = fix.still_breaks.drain(..).filter(is_kept).collect();
         for cell in &cells {
             if let Some(mut run) = cell.failed.clone() {
                 if cell.is_new && run.origin == Origin::Remains {
@@ -269,22 +270,15 @@ impl Cells {
             } else if cell.result == CellResult::Holds {
                 fix.claims.extend(cell.claims.iter().cloned());
             }
-            if let Some(reach) = cell
-                .reach
-                .filter(|reach| reach.is_proven && reach.round.is_some() && cell.failure == Failure::Damage)
+            if let Some(reach) = cell.reach
+                && reach.is_proven
+                && cell.failure == Failure::Damage
             {
                 fix.limit = Some(reach.length);
             }
         }
-        // A merged cell shows one run. If that is not the one with the longer own fault, a claim still records it.
-        if let Some(run) = self.get(FixColumn::OwnFault).and_then(|own| own.failed.as_ref())
-            && fix.still_breaks.iter().all(|shown| shown.changes != run.changes)
-        {
-            let claim = Claim::of_size(Scope::of(run.claim.scope.varied.clone()), run.failure, None);
-            fix.claims.push(claim.about(&run.claim.subject).shown_by(run.changes.clone()));
-        }
-        for run in blocked {
-            if !fix.still_breaks.contains(&run) {
+        for run in kept {
+            if fix.still_breaks.iter().all(|shown| shown.changes != run.changes) {
                 fix.still_breaks.push(run);
             }
         }

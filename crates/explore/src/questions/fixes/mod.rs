@@ -188,16 +188,12 @@ impl Fixes {
     /// them has damage or a new failure. A fix for damage must also leave no store that checks nothing.
     pub fn is_complete(&self, fix: &Fix) -> bool {
         let Some(run) = self.failures.get(fix.repairs) else { return false };
-        let varies_own_fault = |claim: &Claim| matches!(claim.scope.varied, Varied::OwnFault { .. });
-        let is_gap = |run: &FailedRun| run.origin == Origin::New || varies_own_fault(&run.claim);
-        let shows_gap =
-            |claim: &Claim| varies_own_fault(claim) && matches!(claim.statement, Statement::Shows(_));
+        let is_gap = |run: &FailedRun| run.origin == Origin::New || run.varies_own_fault();
         self.is_over
             && fix.removes
             && !(fix.has_unchecked_store && run.failure == Failure::Damage)
             && fix.harm == 0.0
             && !fix.still_breaks.iter().any(is_gap)
-            && !fix.claims.iter().any(shows_gap)
             && self.new_failure(fix).is_none()
             && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))
     }
@@ -327,6 +323,10 @@ impl FailedRun {
     ) -> Self {
         let claim = Claim::example(failure, changes.clone());
         Self { failure, condition, changes, judged, tolerated: None, origin, claim }
+    }
+
+    const fn varies_own_fault(&self) -> bool {
+        matches!(self.claim.scope.varied, Varied::OwnFault { .. })
     }
 }
 

@@ -180,30 +180,48 @@ impl<'a> Repaired<'a> {
         let changes = [self.goal.run.changes.clone(), least.changes(fault.id())].concat();
         let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
         let mut claim = Claim::of_size(scope.clone(), failure, Some(least.length));
-        let passing = found.longest().filter(|(passing, _)| passing * 10 >= steps(least.length) * 9);
-        if let Some((passing, _)) = passing {
+        let runs = runner.spent.runs;
+        let reach = self.confirmed_reach(runner, fault, lock, &found)?;
+        if let Some(reach) = reach {
             let scope = Scope { starts: Some((Span::ZERO, span(timed.duration))), ..scope };
-            let shorter = scope.up_to(Extent::Time(span(passing)));
-            claim = Claim::new(shorter, Statement::Never(failure), Basis::Sampled(runner.spent.runs));
+            let shorter = scope.up_to(Extent::Time(reach.length));
+            claim = Claim::new(shorter, Statement::Never(failure), Basis::Sampled(runs));
         }
-        let condition = lasts(fault, least.length, passing.is_some());
+        let condition = lasts(fault, least.length, reach.is_some());
         let claim = claim.about(&self.goal.run.changes).shown_by(changes.clone());
         let run =
             FailedRun { claim, ..FailedRun::example(failure, condition, changes, judged, Origin::Remains) };
-        let Some((passing, proven)) = passing else { return Ok(Some(FixCell::of_failed(run))) };
-        let mut reach = Reach { length: span(passing), is_proven: proven == 1.0, round: None };
+        Ok(Some(FixCell { reach, ..FixCell::of_failed(run) }))
+    }
+
+    /// Returns the reach if a length within a tenth of the failing one passes, also with such a fault of any worker.
+    fn confirmed_reach(
+        &self,
+        runner: &mut Runner,
+        fault: &Fault,
+        lock: Option<&OwnLock>,
+        found: &Lengths,
+    ) -> Step<Option<Reach>> {
+        let Some(((passing, proven), (_, failing))) = found.longest().zip(found.failing) else {
+            return Ok(None);
+        };
+        let length = span(passing);
         // The same kind of fault can fail a little sooner at another point, and much sooner in another process.
-        for round in [reach.length, reach.length.scaled(97, 100)].map(rounded_down) {
+        for round in [length, length.scaled(97, 100)].map(rounded_down) {
+            if round < span(failing).scaled(9, 10) {
+                continue;
+            }
             let holds = match lock {
-                Some(lock) if failure == Failure::Damage => lock.survives(runner, fault.kind(), round)?,
+                Some(lock) if self.goal.run.failure == Failure::Damage => {
+                    lock.survives(runner, fault.kind(), round)?
+                }
                 _ => true,
             };
-            if holds && round >= least.length.scaled(9, 10) {
-                reach.round = Some(round);
-                break;
+            if holds {
+                return Ok(Some(Reach { length, is_proven: proven == 1.0, round }));
             }
         }
-        Ok(Some(FixCell { reach: Some(reach), ..FixCell::of_failed(run) }))
+        Ok(None)
     }
 }
 
@@ -238,8 +256,8 @@ pub(super) struct Reach {
     pub(super) length: Span,
     /// True if every start was examined.
     pub(super) is_proven: bool,
-    /// A round length, if it also holds for such a fault of any worker.
-    pub(super) round: Option<Span>,
+    /// A round length that also holds for such a fault of any worker.
+    pub(super) round: Span,
 }
 
 /// Rounds down by less than a twentieth.

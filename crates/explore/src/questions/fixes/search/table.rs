@@ -65,7 +65,7 @@ impl FixSearch {
             fix: cells.tried,
             purpose: fix.map(|fix| self.order().purpose(fix)),
             cells: columns.all.iter().map(cell).collect(),
-            reach: cells.get(FixColumn::OwnFault).and_then(|cell| cell.reach?.round),
+            reach: cells.get(FixColumn::OwnFault).and_then(|cell| Some(cell.reach?.round)),
         }
     }
 
