@@ -114,7 +114,11 @@ impl Remedies {
             let is_first = std::mem::replace(&mut purpose, row.purpose) != row.purpose;
             RemedyRow {
                 label: in_page_words(&table.label(row, fixes)),
-                heading: row.purpose.filter(|_| is_first).map(|purpose| table.heading(purpose).to_owned()),
+                heading: if is_first {
+                    row.purpose.map(|purpose| table.heading(purpose).to_owned())
+                } else {
+                    None
+                },
                 cells: row.cells.iter().map(|cell| Some(RemedyCell::of(cell.as_ref()?, fixes))).collect(),
                 remedy: row.fix.and_then(|index| Remedy::of(document, fixes, &fixes.fixes[index])),
             }
