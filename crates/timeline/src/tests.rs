@@ -195,13 +195,14 @@ fn a_view_of_a_part_leaves_out_what_is_not_in_it() {
 }
 
 #[test]
-fn a_fault_that_struck_nobody_has_no_block() {
+fn a_fault_that_struck_nobody_is_an_outline() {
     let (topology, mut facts) = crowd(2);
     facts.blocks[0].target = FaultTarget::NotFound;
     let scene = fixture::scene(&topology, &facts);
     let layout = layout(&scene, &Options::for_width(1_000.0));
-    assert_eq!(layout.block(FaultId(0)), None);
-    assert!(layout.block(FaultId(1)).is_some());
+    let [outline, struck] = [0, 1].map(|fault| layout.block(FaultId(fault)).unwrap());
+    assert!(layout.is_quiet(outline) && !layout.is_quiet(struck));
+    assert_eq!(layout.fault_at(outline.main.centre(), 0.0).map(|(fault, _)| fault), Some(FaultId(0)));
 }
 
 #[test]

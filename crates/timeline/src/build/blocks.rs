@@ -7,7 +7,7 @@ use scenario::facts::{self, FaultTarget};
 use scenario::{Group, PlannedFault};
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::skews;
+use crate::build::{outlines, skews};
 use crate::lanes::lanes_of_fault;
 use crate::lanes::rows::{is_skew, skewed_host};
 use crate::model::fault_sides::smaller_side;
@@ -17,8 +17,11 @@ use crate::placement::{Obstacle, REQUIRED, beside, centred, inside};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     for (nth, block) in builder.scene.facts.blocks.iter().enumerate() {
-        self::block(builder, nth, block);
+        if block.target != FaultTarget::NotFound {
+            self::block(builder, nth, block);
+        }
     }
+    outlines::add(builder);
 }
 
 /// Half the width of a block's handle.

@@ -124,7 +124,7 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         .facts
         .blocks
         .iter()
-        .filter(|block| block.target != FaultTarget::NotFound && layout.block(block.fault).is_none())
+        .filter(|block| layout.block(block.fault).is_none())
         .filter(|block| !is_in_shared_lane(block));
     let steps = scene.steps().iter().filter(|step| {
         !is_in_view(builder, step) && !matches!(step.subject, scenario::StepSubject::Fault(_))

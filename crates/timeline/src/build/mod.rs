@@ -12,6 +12,7 @@ mod lease_events;
 mod left_out;
 mod marks;
 mod named_holds;
+mod outlines;
 mod receipts;
 mod remarks;
 mod replication;

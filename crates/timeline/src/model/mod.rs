@@ -14,6 +14,7 @@ pub(crate) mod geometry;
 pub(crate) mod items;
 pub(crate) mod labels;
 mod layout;
+pub(crate) mod missed;
 pub(crate) mod options;
 pub(crate) mod receipt;
 pub(crate) mod ruler;

@@ -1,6 +1,7 @@
 //! Dragging a fault: translates movements of the pointer to edits of the document.
 
 use crate::model::Scale;
+use crate::model::missed::Missed;
 use crate::pointer::BlockPart;
 use document::text::seconds;
 use document::{FaultKey, Path};
@@ -29,20 +30,19 @@ pub struct FaultDrag {
 }
 
 impl FaultDrag {
-    /// Starts a drag. Returns `None` if the fault did not occur in this run.
+    /// Starts a drag. Returns `None` if the run was stopped before the fault. One that waits in vain for an event gets a
+    /// fixed start.
     pub fn of(run: &Run, fault: FaultId, part: BlockPart) -> Option<Self> {
         let planned = run.topology.faults.get(usize::from(fault.0))?;
-        let block = run.facts.blocks.iter().find(|block| block.fault == fault)?;
         let plus = planned.after.as_ref().map(|(_, plus)| *plus);
-        let (fault, horizon) = (planned.id.to_string(), run.horizon());
-        Some(Self {
-            fault,
-            part,
-            from: block.planned_start(&run.topology),
-            until: block.until,
-            horizon,
-            plus,
-        })
+        let (from, until, plus) = match Missed::of(&run.facts, &run.topology, fault) {
+            Some(missed) => (missed.from, missed.until, if missed.has_started { plus } else { None }),
+            None => {
+                let block = run.facts.blocks.iter().find(|block| block.fault == fault)?;
+                (block.planned_start(&run.topology), block.until, plus)
+            }
+        };
+        Some(Self { fault: planned.id.to_string(), part, from, until, horizon: run.horizon(), plus })
     }
 
     /// Returns the edits that move the part by `micros` from its original position, rounded to
