@@ -2,9 +2,9 @@
 
 use kernel::Span;
 
-use crate::base::{LockKey, Owner, Path, Problem};
+use crate::base::{FaultKey, LockKey, Owner, Path, Problem};
 use crate::document::Document;
-use crate::model::FaultKind;
+use crate::model::{Fault, FaultKind};
 use crate::syntax::value::{Table, Value};
 use crate::values::anchor;
 use crate::values::duration::Dur;
@@ -13,7 +13,6 @@ impl Document {
     /// Adds a fault of this kind with typical settings. `on` is the name of the target process;
     /// a failover ignores it. Returns the id of the fault.
     pub fn add_fault(&mut self, kind: FaultKind, on: &str, at: Dur, span: Dur) -> Result<String, Problem> {
-        let host = self.host_of(on);
         let mut fault = Table::default();
         // `to_lowercase` would add Unicode's tables to the download.
         let target = on.to_ascii_lowercase();
@@ -24,25 +23,30 @@ impl Document {
         let text = |text: &str| Value::String(text.to_owned());
         fault.insert("id", text(&id));
         fault.insert("kind", text(kind.name()));
+        if kind != FaultKind::Failover {
+            let key = if is_on_links(kind) { "from" } else { "on" };
+            fault.insert(key, text(&self.target_for(kind, on)));
+        }
         let more: &[(&str, Value)] = match kind {
-            FaultKind::Suspend | FaultKind::PowerOff => &[("on", text(&host))],
-            FaultKind::ClockJump => &[("on", text(&host)), ("by", text("3s"))],
-            FaultKind::ClockDrift => &[("on", text(&host)), ("ppm", Value::Integer(100_000))],
-            FaultKind::Partition | FaultKind::Disconnect => &[("from", text(on)), ("to", text("others"))],
+            FaultKind::ClockJump => &[("by", text("3s"))],
+            FaultKind::ClockDrift => &[("ppm", Value::Integer(100_000))],
+            FaultKind::Partition | FaultKind::Disconnect => &[("to", text("others"))],
             FaultKind::PacketLoss | FaultKind::Duplicate => {
-                &[("from", text(on)), ("to", text("others")), ("chance", text("1/2"))]
+                &[("to", text("others")), ("chance", text("1/2"))]
             }
-            FaultKind::Delay => &[("from", text(on)), ("to", text("others")), ("extra", text("500ms"))],
-            FaultKind::Restore => &[("on", text(on)), ("backup_at", text("0s"))],
-            FaultKind::Failover => &[],
-            FaultKind::Pause
+            FaultKind::Delay => &[("to", text("others")), ("extra", text("500ms"))],
+            FaultKind::Restore => &[("backup_at", text("0s"))],
+            FaultKind::Failover
+            | FaultKind::Suspend
+            | FaultKind::PowerOff
+            | FaultKind::Pause
             | FaultKind::Crash
             | FaultKind::Terminate
             | FaultKind::DiskStall
             | FaultKind::LostWrites
             | FaultKind::Promote
             | FaultKind::ForceUnlock
-            | FaultKind::FenceOff => &[("on", text(on))],
+            | FaultKind::FenceOff => &[],
         };
         for (key, value) in more {
             fault.insert(key, value.clone());
@@ -55,6 +59,37 @@ impl Document {
         }
         self.add("fault", Value::Table(fault))?;
         Ok(id)
+    }
+
+    /// Lets a fault hit the process `to` in place of `from`. Of a network fault, the end at `from` moves, or else its first end.
+    ///
+    /// # Errors
+    /// If the document lacks the fault.
+    pub fn move_fault(&mut self, fault: &Fault, from: &str, to: &str) -> Result<(), Problem> {
+        let (path, target) = (|key| Path::fault(fault.id(), key), self.target_for(fault.kind(), to));
+        if !is_on_links(fault.kind()) {
+            return self.set_value(&path(FaultKey::ON), Value::String(target));
+        }
+        let names = |key, name| self.at(&path(key)).is_some_and(|end| mentions(end, name));
+        let (moved, other) = if names(FaultKey::TO, from) {
+            (FaultKey::TO, FaultKey::FROM)
+        } else {
+            (FaultKey::FROM, FaultKey::TO)
+        };
+        // No process is cut off from itself.
+        if names(other, to) {
+            self.set_value(&path(other), Value::String(from.to_owned()))?;
+        }
+        self.set_value(&path(moved), Value::String(target))
+    }
+
+    /// Returns the name by which a fault of this kind hits a process: that of its host, or its own.
+    fn target_for(&self, kind: FaultKind, process: &str) -> String {
+        let hits_host = matches!(
+            kind,
+            FaultKind::Suspend | FaultKind::PowerOff | FaultKind::ClockJump | FaultKind::ClockDrift
+        );
+        if hits_host { self.host_of(process) } else { process.to_owned() }
     }
 
     /// Adds a copy of a fault. If the fault begins at an instant, the copy begins later by `later`,
@@ -257,6 +292,18 @@ impl Document {
             || self.at("worker").is_some_and(|workers| is_sidecar(workers, name))
             || self.at(&Path::lock(LockKey::NODES)).is_some_and(|nodes| mentions(nodes, name))
     }
+}
+
+/// Returns whether faults of this kind have `from` and `to` in place of `on`.
+fn is_on_links(kind: FaultKind) -> bool {
+    matches!(
+        kind,
+        FaultKind::Partition
+            | FaultKind::Disconnect
+            | FaultKind::PacketLoss
+            | FaultKind::Duplicate
+            | FaultKind::Delay
+    )
 }
 
 /// Returns whether one of these workers has a sidecar of this name.

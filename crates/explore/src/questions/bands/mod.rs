@@ -109,6 +109,7 @@ impl Row {
                 if matches!(shows, Shows::AllWithinDuration) {
                     return Some((document, None));
                 }
+                Continued::make_room(&mut document).ok()?;
                 let continued = Continued::to_result(&document.scenario().ok()?);
                 continued.apply_to(&mut document).ok()?;
                 Some((document, continued.preview))

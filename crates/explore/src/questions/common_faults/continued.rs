@@ -2,7 +2,7 @@
 
 use document::limits::HORIZON_MAX;
 use document::model::{At, Scenario};
-use document::{Document, Dur, Problem};
+use document::{Document, Dur, Problem, Value};
 use kernel::Span;
 use scenario::{Preview, Trial};
 
@@ -24,6 +24,21 @@ pub struct Continued {
 }
 
 impl Continued {
+    /// Lengthens a document that ends before one of its faults starts, and would be invalid for that.
+    ///
+    /// # Errors
+    /// If the document refuses the duration.
+    pub fn make_room(document: &mut Document) -> Result<(), Problem> {
+        let time = |value: Option<&Value>| value?.as_str()?.parse::<Dur>().ok();
+        let faults = document.at("fault").and_then(Value::as_array).unwrap_or_default();
+        let enabled = faults.iter().filter(|fault| fault.get("enabled") != Some(&Value::Boolean(false)));
+        let last_start = enabled.filter_map(|fault| time(fault.get("at"))).max();
+        match (last_start, time(document.at("duration"))) {
+            (Some(start), Some(duration)) if start > duration => document.set("duration", &start.to_string()),
+            _ => Ok(()),
+        }
+    }
+
     /// Returns a duration in which the faults end. A fault that lasts many times as long as the run and a takeover stands
     /// for one without an end. Simulates nothing.
     pub fn past_faults(scenario: &Scenario) -> Self {

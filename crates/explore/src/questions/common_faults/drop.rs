@@ -127,7 +127,7 @@ impl FaultDrop {
         Ok(Dropped { preview: continued.preview, ..dropped })
     }
 
-    /// Adds the fault without a simulation, and keeps the duration. Also returns the new scenario.
+    /// Adds the fault without a simulation, and lengthens the run only up to its start. Also returns the new scenario.
     ///
     /// # Errors
     /// A sentence that says why the document is invalid with this fault.
@@ -142,6 +142,7 @@ impl FaultDrop {
             fault.form = Form::PauseBeforeSend;
         }
         let id = fault.add_to(&mut document, start).map_err(|problem| refusal(problem.into()))?;
+        Continued::make_room(&mut document).map_err(|problem| refusal(problem.into()))?;
         let scenario = document.scenario().map_err(refusal)?;
         Ok((Dropped { document, id, preview: None }, scenario))
     }
