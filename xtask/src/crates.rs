@@ -70,7 +70,8 @@ mod tests {
         names.sort();
         assert_eq!(
             names,
-            ["conformance", "headless", "tests", "web", "xtask"].map(|name| format!("fencepost-{name}"))
+            ["conformance", "editor", "headless", "tests", "web", "xtask"]
+                .map(|name| format!("fencepost-{name}"))
         );
     }
 }

@@ -13,7 +13,8 @@ use crate::site::{Site, serve};
 /// Names the folder of another version's page, to compare with.
 const OTHER_PAGE: &str = "FENCEPOST_OTHER_DIST";
 
-const STORIES: [(&str, &str); 4] = [
+const STORIES: [(&str, &str); 5] = [
+    ("double-charge", ""),
     ("kleppmann-gc-pause", ""),
     ("billing", ""),
     ("chubby", ""),

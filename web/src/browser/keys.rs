@@ -1,5 +1,6 @@
 //! Keyboard shortcuts of the page.
 
+use editor::Input;
 use leptos::ev;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -31,6 +32,7 @@ pub(crate) fn pressed(
         "?" if let Some(tabs) = tabs.filter(|_| !in_field(event)) => tabs.toggle(Tab::Legend),
         "," if !taken => session.step(false),
         "." if !taken => session.step(true),
+        "Escape" if untrack(|| session.is_held()) => session.send(Input::Cancel),
         "Escape" if playback.is_running.get_untracked() => playback.show_result(),
         "Escape" if session.focused_event.with_untracked(Option::is_some) => session.focus_on(None),
         "Escape" if session.selected_fault.with_untracked(Option::is_some) => {
@@ -47,7 +49,7 @@ pub(crate) fn pressed(
 }
 
 /// Returns true if the key went to a text field, which has its own undo.
-fn in_field(event: &ev::KeyboardEvent) -> bool {
+pub(crate) fn in_field(event: &ev::KeyboardEvent) -> bool {
     is_within(event, "input:not([type=range]), textarea, [contenteditable]")
 }
 

@@ -23,20 +23,19 @@ pub(crate) fn take_reloaded_id() -> Option<String> {
     (js_sys::Reflect::get(&navigation, &"type".into()).ok()? == "reload").then_some(id)
 }
 
-/// Saves each change at once, and a drag at its end. Saves typed text too when the page is hidden or closed.
+/// Saves each change at once, and a gesture at its end. Saves typed text too when the page is hidden or closed.
 pub(crate) fn save_changes(session: Session, lesson: Lesson) {
     let typing = Typing::from_context();
     // The page may end before an effect runs. Returns false if the typed text was rejected.
     let save_all = move || {
         let is_applied = has_crashed() || typing.apply();
-        session.apply_drag();
-        session.save();
+        session.let_go_and_save();
         is_applied
     };
     Effect::new(move || {
         session.document.track();
         session.draft.track();
-        if !session.is_dragging.get() {
+        if !session.is_held() {
             untrack(|| session.save());
         }
     });

@@ -1,5 +1,6 @@
 //! Elements of a figure.
 
+use editor::Input;
 use leptos::prelude::*;
 use leptos::{ev, html};
 use web_sys::HtmlElement;
@@ -86,7 +87,20 @@ pub(super) fn figure(
     let is_tune = Memo::new(move |_| shows_tune.get());
     let shows_other_faults = RwSignal::new(false);
     let shows_palette = RwSignal::new(false);
-    let pressed = move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom, None);
+    let pressed = move |event: ev::KeyboardEvent| {
+        keys::pressed(&event, session, playback, zoom, None);
+        // The host page can have shortcuts of its own.
+        if event.default_prevented() || keys::in_field(&event) {
+            event.stop_propagation();
+        }
+    };
+    // During a drag, the focus can be outside the figure.
+    let escape = window_event_listener(ev::keydown, move |event| {
+        if event.key() == "Escape" {
+            session.send(Input::Cancel);
+        }
+    });
+    on_cleanup(move || escape.remove());
     let seen = view! {
         <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
             on:click=move |_| is_used.set_if_changed(true)>

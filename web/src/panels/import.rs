@@ -121,7 +121,7 @@ fn assumed(session: Session, key: String) -> impl IntoView + use<> {
     }
 }
 
-fn field(ValidDocument { document, scenario }: &ValidDocument, path: Path) -> impl IntoView + use<> {
+fn field(ValidDocument { document, scenario, .. }: &ValidDocument, path: Path) -> impl IntoView + use<> {
     let label = label(scenario, &path);
     let name = match path.owner() {
         Owner::Scenario | Owner::Lock => label,

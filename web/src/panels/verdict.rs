@@ -105,7 +105,7 @@ pub(crate) fn Verdict(
         <div id="verdict" class=move || format!("verdict {}", colour_style(colour.get()).class)>
             <ColourIcon colour />
             <div class="verdict-lines" class:long=move || lines.read().is_long() aria-live="polite" aria-atomic="true"
-                aria-busy=move || session.is_dragging.get().to_string()>
+                aria-busy=move || session.is_dragging().to_string()>
                 <h2 class="verdict-sentence"><WithTerms text=headline before=String::new() /></h2>" "
                 <p class="verdict-because"><WithTerms text=cause before=headline /></p>" "
                 <p class="verdict-outlook">{move || unbroken(&note.read())}</p>

@@ -96,7 +96,7 @@ impl Compare {
     /// Lets the runs change places if an edit has made the compared document the open one.
     fn follow_edit(self, before: &Document, now: &Document) {
         let Some(comparison) = self.session.comparison.get_untracked() else { return };
-        let is_edit = !self.session.is_dragging.get_untracked() && before != now;
+        let is_edit = !untrack(|| self.session.is_dragging()) && before != now;
         if is_edit && comparison.other(before).is_ok_and(|other| other == *now) {
             let name = self.own_name.get_value().unwrap_or_else(|| BEFORE.to_owned());
             self.with(before, name, Some(comparison.name));

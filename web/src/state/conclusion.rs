@@ -64,7 +64,7 @@ impl Conclusion {
             ticket.set_value(None);
             if let Some(open) = rested.get()
                 && can_search.get()
-                && !session.is_dragging.get()
+                && !session.is_dragging()
                 && !session.run.read_untracked().assessment.is_unsafe
                 && !other_faults.read_untracked().is_over
             {
@@ -153,7 +153,7 @@ fn rested_document(session: Session) -> Memo<Option<Shared<ValidDocument>>> {
     let idle = Debounce::new(IDLE_MS);
     Effect::new(move || {
         let open = session.document.get();
-        if session.is_dragging.get() || session.progress.read().is_some() {
+        if session.is_dragging() || session.progress.read().is_some() {
             idle.cancel();
         } else {
             idle.call(move || _ = rested.try_set(Some(open)));

@@ -2,6 +2,7 @@
 //! as an edited run needs.
 
 use document::model::Scenario;
+use editor::with_room_for_fault;
 use leptos::prelude::*;
 use scenario::{Focus, Group, Run};
 use timeline::{Frame, View};
@@ -80,6 +81,7 @@ pub(super) fn as_opened(session: Session, run: &Run, lesson_focus: LessonFocus) 
         return frame;
     }
     let mut frame = Frame::of(&run.focus);
+    frame.view = with_room_for_fault(&session.document.read_untracked(), run, frame.view);
     if session.has_edits_since_focus() {
         return after_edit(session, run, frame.view);
     }

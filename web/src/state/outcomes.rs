@@ -2,7 +2,7 @@
 
 use document::model::{At, Fault, PausePoint};
 use document::{Document, Dur, FaultKey, LockKey, Path};
-use explore::starts_after_checks;
+use explore::{Continued, starts_after_checks};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use scenario::{Band, simulate};
@@ -65,7 +65,7 @@ impl Outcomes {
             {
                 *start = Dur::from_micros(*exact).to_string();
                 edits.push((point_of(fault), "before-send".to_owned()));
-            } else if self.session.document.read_untracked().document.at(&point_of(fault)).is_some() {
+            } else if self.session.has_held_value(&point_of(fault)) {
                 edits.push((point_of(fault), "before-input".to_owned()));
             }
         }
@@ -118,27 +118,30 @@ fn task(
         return None;
     }
     let checked = session.document.get();
-    let Dur(written) = session.written_duration().parse().ok()?;
+    let Dur(written) = checked.written_duration().parse().ok()?;
     let (duration, ttl) = (written.max(axis_end), checked.scenario.lock.ttl().0);
-    let (mut document, mut after_checks_us) =
-        (session.with_written_duration(checked.document.clone()), Vec::new());
-    let (path, to) = match timing {
+    let (path, to, fault) = match timing {
         // Margins and renewal intervals are shorter than the lease.
-        Some(path) if !Path::parse(&path).is(LockKey::TTL) && ttl > Span::ZERO => (path, ttl),
-        Some(path) => (path, duration),
+        Some(path) if !Path::parse(&path).is(LockKey::TTL) && ttl > Span::ZERO => (path, ttl, None),
+        Some(path) => (path, duration, None),
         None => {
             let id = session.selected_fault.get()?;
             let fault =
                 checked.scenario.fault.iter().find(|fault| fault.id() == id && has_free_start(fault))?;
-            if let Some(starts) = after_checks(&document, fault, known) {
-                after_checks_us.extend(starts.iter().map(|start| start.as_micros()));
-                document.set(&point_of(&id), "before-input").ok()?;
-            }
-            (start_of(&id), duration)
+            (start_of(&id), duration, Some(fault))
         }
     };
+    let (mut document, mut after_checks_us) = (checked.document.clone(), Vec::new());
     // So a drag of this value keeps its band.
     document.set(&path, "0s").ok()?;
+    document.set("duration", checked.written_duration()).ok()?;
+    Continued::make_room(&mut document).ok()?;
+    if let Some(fault) = fault
+        && let Some(starts) = after_checks(&document, fault, known)
+    {
+        after_checks_us.extend(starts.iter().map(|start| start.as_micros()));
+        document.set(&point_of(fault.id()), "before-input").ok()?;
+    }
     Some(BandTask {
         document: document.to_toml(),
         question: BandQuestion::Values { path, to_us: to.as_micros(), after_checks_us },

@@ -118,7 +118,7 @@ impl Playback {
         let session = self.session;
         let steps = Memo::new(move |_| {
             let steps = session.run.read().focus.steps.clone();
-            (session.document.get(), session.is_dragging.get(), session.hidden_after.get(), steps)
+            (session.document.get(), session.is_dragging(), session.hidden_after.get(), steps)
         });
         Effect::watch(move || steps.depend(), move |(), _, _| self.end_steps(), false);
         Effect::new(move || {
@@ -317,7 +317,7 @@ impl Playback {
         let session = self.session;
         Effect::new(move |last: Option<(u32, SimTime)>| {
             let (openings, decisive) = (session.openings.get(), decisive_instant(&session.run.get()));
-            if let Some(last) = last.filter(|_| session.is_dragging.get()) {
+            if let Some(last) = last.filter(|_| session.is_dragging()) {
                 return last;
             }
             // A zoomed view would jump to the playhead.

@@ -23,12 +23,14 @@ pub(crate) struct BandPicture {
 }
 
 /// Returns the knob that marks the current value on a track. `place` has the band's area, and the x of the value.
+/// While that is out of view, the knob waits at the edge.
 pub(super) fn knob(place: Memo<Option<(Rect, f64)>>) -> AnyView {
     let style = move || match place.get() {
-        Some((area, x)) if (area.x..=area.right()).contains(&x) => {
+        Some((area, x)) => {
+            let x = x.clamp(area.x, area.right());
             format!("translate:{} {}", px(x), px(BandLayout::track_in(area).centre().y))
         }
-        _ => "display:none".to_owned(),
+        None => "display:none".to_owned(),
     };
     view! { <div class="knob" prop:style=style></div> }.into_any()
 }

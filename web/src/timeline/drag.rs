@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use editor::{Grip, Input, Lane, Move};
 use kernel::FaultId;
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::prelude::*;
@@ -12,17 +13,17 @@ use super::drag_edits::{Drag, DragTarget, SnapsTo};
 use super::touches::Touches;
 use super::{Hover, TimelineContext};
 use crate::state::outcomes::Outcomes;
-use crate::state::session::{BeforeDrag, Session};
+use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::pointer::position;
 use crate::ui::signal::SetIfChanged as _;
 
-/// Gesture of a pressed pointer.
+/// The meaning of a pressed pointer's moves.
 #[derive(Clone)]
-enum Gesture {
-    /// No gesture: the page may scroll.
+enum Press {
+    /// None: the page may scroll.
     None,
-    /// Drags a fault or a lease duration.
+    /// They become moves of the editor, which holds a fault or a duration.
     Drag(Drag),
     /// Moves the playhead.
     Scrub,
@@ -40,7 +41,7 @@ pub(super) struct PointerHandler {
     outcomes: Outcomes,
     ctx: TimelineContext,
     zoom: Zoom,
-    gesture: Rc<RefCell<Gesture>>,
+    press: Rc<RefCell<Press>>,
     touches: Rc<RefCell<Touches>>,
 }
 
@@ -50,36 +51,24 @@ pub(super) const HANDLERS: [fn(&PointerHandler, &PointerEvent); 4] =
 
 impl PointerHandler {
     pub(super) fn new(session: Session, ctx: TimelineContext, zoom: Zoom) -> Self {
-        let gesture = Rc::new(RefCell::new(Gesture::None));
-        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, gesture, touches: Rc::default() }
+        let press = Rc::new(RefCell::new(Press::None));
+        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, press, touches: Rc::default() }
     }
 
-    fn gesture(&self) -> Gesture {
-        self.gesture.borrow().clone()
-    }
-
-    /// Begins a gesture. A drag that has not ended keeps its latest move.
-    fn set_gesture(&self, gesture: Gesture) {
-        let is_drag = matches!(gesture, Gesture::Drag(_));
-        self.end_gesture(|session, _| session.finish_drag());
-        self.gesture.replace(gesture);
-        if is_drag {
-            self.session.is_dragging.set(true);
+    /// Escape, an undo or another gesture can end a drag before the release.
+    fn press(&self) -> Press {
+        match &*self.press.borrow() {
+            Press::Drag(_) if !untrack(|| self.session.is_dragging()) => Press::None,
+            press => press.clone(),
         }
     }
 
-    /// Ends the gesture, and takes back its moves.
-    pub(super) fn abort(&self) {
-        self.end_gesture(Session::cancel_drag);
-    }
-
-    /// `conclude` is called for a drag that has edited the open document.
-    fn end_gesture(&self, conclude: fn(Session, &BeforeDrag)) {
-        let Gesture::Drag(drag) = self.gesture.replace(Gesture::None) else { return };
-        self.session.is_dragging.set(false);
-        if let Some(before) = drag.before.filter(|before| self.session.can_continue_drag(before)) {
-            conclude(self.session, &before);
+    /// Ends the press. `end` is the editor's input if it was a drag.
+    fn end_press(&self, end: Input) {
+        if let Press::Drag(_) = self.press() {
+            self.session.send(end);
         }
+        self.press.replace(Press::None);
     }
 
     fn down(&self, event: &PointerEvent) {
@@ -88,49 +77,56 @@ impl PointerHandler {
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         if coarse && self.touches.borrow_mut().down(event, at.x, scale) {
             self.capture(event);
-            self.set_gesture(Gesture::None);
+            self.end_press(Input::Commit);
             return;
         }
         if event.button() != 0 || !event.is_primary() {
             return;
         }
-        self.ctx.put_down();
+        self.session.let_go();
         let from = drag_point(at, event);
-        let gesture = match self.hit(at, event) {
+        let press = match self.hit(at, event) {
             _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, from),
             _ if let Some(skew) = self.offset_at(at, event) => {
-                Gesture::Drag(Drag { skew: Some(skew), ..Drag::new(DragTarget::Offset, from, scale) })
+                Press::Drag(Drag { skew: Some(skew), ..Drag::new(DragTarget::Offset, from, scale) })
             }
             Some(Hit::Fault(fault, part)) => self.take(fault, part, from),
-            Some(Hit::Axis | Hit::Playhead) => Gesture::Scrub,
-            Some(Hit::Mark(_) | Hit::Lane(_) | Hit::TimingHandle(_)) if coarse => Gesture::Tap { at },
+            Some(Hit::Axis | Hit::Playhead) => Press::Scrub,
+            Some(Hit::Mark(_) | Hit::Lane(_) | Hit::TimingHandle(_)) if coarse => Press::Tap { at },
             Some(Hit::Mark(mark)) => {
                 self.seek_mark(mark);
-                Gesture::None
+                Press::None
             }
             Some(Hit::TimingHandle(handle)) if !coarse && self.shows_document() => {
                 self.timing_drag(handle, from)
             }
-            Some(Hit::Lane(_) | Hit::TimingHandle(_)) => Gesture::Scrub,
+            Some(Hit::Lane(_) | Hit::TimingHandle(_)) => Press::Scrub,
             None if self.is_on_lock_lane(at) => {
                 if coarse {
-                    Gesture::Tap { at }
+                    Press::Tap { at }
                 } else {
-                    Gesture::Scrub
+                    Press::Scrub
                 }
             }
-            None => Gesture::None,
+            None => Press::None,
         };
-        if let Gesture::Scrub = gesture {
+        if let Press::Scrub = press {
             self.scrub(at.x);
         }
-        if let Gesture::Drag(_) | Gesture::Scrub = gesture {
+        if let Press::Drag(_) | Press::Scrub = press {
             self.capture(event);
             clear_selection();
         }
-        self.set_gesture(match gesture {
-            Gesture::Drag(drag) => Gesture::Drag(Drag { is_touch: coarse, ..drag }),
-            gesture => gesture,
+        self.press.replace(match press {
+            Press::Drag(drag) => {
+                self.session.begin(Grip::Pointer, None);
+                Press::Drag(Drag {
+                    is_touch: coarse,
+                    lane: Lane::at(&self.ctx.layout.get_untracked(), at),
+                    ..drag
+                })
+            }
+            press => press,
         });
     }
 
@@ -142,7 +138,7 @@ impl PointerHandler {
 
     /// Keeps the focus on the slider of a dragged duration: a click would remove it.
     pub(super) fn keep_focus(&self, event: &MouseEvent) {
-        if let Gesture::Drag(Drag { what: DragTarget::Lease(_), .. }) = self.gesture() {
+        if let Press::Drag(Drag { what: DragTarget::Lease(_), .. }) = self.press() {
             event.prevent_default();
         }
     }
@@ -152,31 +148,33 @@ impl PointerHandler {
         if self.touches.borrow_mut().moved(event, at.x, self.zoom) || !event.is_primary() {
             return;
         }
-        match self.gesture() {
-            Gesture::Drag(drag) => self.drag(drag, drag_point(at, event), SnapsTo::of(event)),
-            Gesture::Scrub => self.scrub(at.x),
-            Gesture::Tap { .. } => {}
-            Gesture::None => self.hover(at, event),
+        match self.press() {
+            Press::Drag(drag) => self.drag(drag, at, event),
+            Press::Scrub => self.scrub(at.x),
+            Press::Tap { .. } => {}
+            Press::None => self.hover(at, event),
         }
     }
 
-    fn drag(&self, mut drag: Drag, at: Point, snaps_to: SnapsTo) {
-        let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
-        let edits = drag.edits(at, &scale, snaps_to, self.outcomes);
-        if edits == drag.latest_edits {
+    fn drag(&self, mut drag: Drag, at: Point, event: &PointerEvent) {
+        let (layout, point) = (self.ctx.layout.get_untracked(), drag_point(at, event));
+        let edits = drag.edits(point, &layout.scale, SnapsTo::of(event), self.outcomes);
+        let lane = if self.shows_document() { drag.lane_change(point, Lane::at(&layout, at)) } else { None };
+        let latest = (edits.clone(), lane.clone());
+        if latest == drag.latest {
             return;
         }
-        let before = drag.before.get_or_insert_with(|| Rc::new(self.session.begin_drag()));
-        if !self.session.can_continue_drag(before) {
-            return self.set_gesture(Gesture::None);
+        self.session.send(Input::Move(Move::Set { edits, lane }));
+        // A compared run follows the document.
+        if self.session.comparison.read_untracked().is_some() {
+            self.session.send(Input::Rest);
         }
-        self.session.drag(&edits);
-        self.gesture.replace(Gesture::Drag(Drag { latest_edits: edits, ..drag }));
+        self.press.replace(Press::Drag(Drag { latest, ..drag }));
     }
 
     fn up(&self, event: &PointerEvent) {
         self.touches.borrow_mut().up(event);
-        if let (Gesture::Tap { at }, Some(now)) = (self.gesture(), self.point(event))
+        if let (Press::Tap { at }, Some(now)) = (self.press(), self.point(event))
             && (now.x - at.x).hypot(now.y - at.y) <= TAP
         {
             match self.hit(now, event) {
@@ -187,20 +185,20 @@ impl PointerHandler {
             }
             self.show_timing_handle(now);
         }
-        // A tap on a fault.
-        if let (Gesture::Drag(Drag { what: DragTarget::Fault(..), before: None, .. }), true) =
-            (self.gesture(), is_coarse(event))
-            && let Some(now) = self.point(event)
-        {
-            self.show_timing_handle(now);
+        if let (Press::Drag(drag), Some(now)) = (self.press(), self.point(event)) {
+            if drag.has_moved != (false, false) {
+                self.ctx.hide_tips(now);
+            } else if drag.is_touch && matches!(drag.what, DragTarget::Fault(..)) {
+                self.show_timing_handle(now);
+            }
         }
-        self.set_gesture(Gesture::None);
+        self.end_press(Input::Commit);
     }
 
     /// The browser has taken the gesture over, to scroll. Its beginning was no drag.
     fn cancel(&self, event: &PointerEvent) {
         self.touches.borrow_mut().up(event);
-        self.abort();
+        self.end_press(Input::Cancel);
     }
 
     /// Returns true if this timeline shows the document's run. The compared run has durations that
@@ -241,22 +239,21 @@ impl PointerHandler {
         self.ctx.run.with_untracked(|run| Some(run.topology.faults.get(usize::from(fault.0))?.id.to_string()))
     }
 
-    fn take(&self, fault: FaultId, part: BlockPart, from: Point) -> Gesture {
+    fn take(&self, fault: FaultId, part: BlockPart, from: Point) -> Press {
         let fault_drag = self.ctx.run.with_untracked(|run| FaultDrag::of(run, fault, part));
-        let Some(fault_drag) = fault_drag else { return Gesture::None };
+        let Some(fault_drag) = fault_drag else { return Press::None };
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         self.session.select_fault(Some(fault_drag.fault.clone()));
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
         let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));
-        Gesture::Drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
+        Press::Drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
     }
 
-    fn timing_drag(&self, handle: usize, from: Point) -> Gesture {
+    fn timing_drag(&self, handle: usize, from: Point) -> Press {
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let timing_drag = self.ctx.timing_drag_of(handle);
         self.ctx.choose(handle);
-        timing_drag
-            .map_or(Gesture::Scrub, |drag| Gesture::Drag(Drag::new(DragTarget::Lease(drag), from, scale)))
+        timing_drag.map_or(Press::Scrub, |drag| Press::Drag(Drag::new(DragTarget::Lease(drag), from, scale)))
     }
 
     /// After a tap on a deadline or a stop time, shows a handle to drag it. Without a handle a
@@ -284,7 +281,7 @@ impl PointerHandler {
     }
 
     fn hover(&self, at: Point, event: &PointerEvent) {
-        if is_coarse(event) || self.ctx.picked.read_untracked().is_some() {
+        if is_coarse(event) || untrack(|| self.session.is_dragging()) {
             return;
         }
         let hover = match self.hit(at, event) {
@@ -312,6 +309,7 @@ impl PointerHandler {
             Some(Hit::TimingHandle(_)) | None => Hover::default(),
         };
         self.ctx.hover.set_if_changed(hover);
+        self.ctx.allow_tips(at);
         self.session.pointed_step.set_if_changed(self.ctx.layout.with_untracked(|layout| layout.step_at(at)));
     }
 }

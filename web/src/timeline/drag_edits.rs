@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
+use editor::{Lane, LaneChange};
 use kernel::{SimTime, Span};
 use leptos::ev::PointerEvent;
 use timeline::{BlockPart, Edit, FaultDrag, Point, Scale, SkewDrag, TimingDrag};
 
 use crate::state::outcomes::Outcomes;
-use crate::state::session::BeforeDrag;
 
 #[derive(Clone)]
 pub(super) struct Drag {
@@ -22,9 +22,10 @@ pub(super) struct Drag {
     pub(super) has_moved: (bool, bool),
     /// True for a finger. It may be about to scroll the page.
     pub(super) is_touch: bool,
-    /// Present from the first move on.
-    pub(super) before: Option<Rc<BeforeDrag>>,
-    pub(super) latest_edits: Vec<Edit>,
+    /// The lane at the start of the drag.
+    pub(super) lane: Option<Lane>,
+    /// The edits and the change of lane that the editor has got last.
+    pub(super) latest: (Vec<Edit>, Option<LaneChange>),
 }
 
 impl Drag {
@@ -36,9 +37,21 @@ impl Drag {
             held: scale.micros_at(from.x),
             has_moved: (false, false),
             is_touch: false,
-            before: None,
-            latest_edits: Vec::new(),
+            lane: None,
+            latest: (Vec::new(), None),
         }
+    }
+
+    /// Returns the change for a pointer that has taken a fault to another lane. Up and down, a skew changes its size instead.
+    pub(super) fn lane_change(&self, at: Point, under_pointer: Option<Lane>) -> Option<LaneChange> {
+        let (DragTarget::Fault(fault_drag, _), None) = (&self.what, &self.skew) else { return None };
+        let (from, to) = (self.lane?, under_pointer?);
+        let has_left_lane = to != from && (at.y - self.from.y).abs() > LANE_SLACK;
+        (fault_drag.part == BlockPart::Body && has_left_lane).then(|| LaneChange {
+            fault: fault_drag.fault.clone(),
+            from,
+            to: vec![to],
+        })
     }
 
     /// Returns the edits for the pointer's position.
@@ -63,6 +76,8 @@ impl Drag {
 /// Distance in pixels that a finger, or a drag of a clock skew, must go in a direction before that direction counts.
 /// So a move up does not change the start.
 const SLACK: f64 = 6.0;
+/// Distance that a fault must go up or down to change its lane. Its block lies at the lane's edge, and no hand moves straight.
+const LANE_SLACK: f64 = 24.0;
 
 #[derive(Clone)]
 pub(super) enum DragTarget {

@@ -1,6 +1,7 @@
 //! What the page adds while a new fault is picked up: a track for each lane, and a line of text.
 
 use document::text::length;
+use editor::Grip;
 use explore::describe_band;
 use kernel::SimTime;
 use leptos::prelude::*;
@@ -16,10 +17,11 @@ use crate::ui::signal::mirrored;
 #[component]
 pub(super) fn DropTarget() -> impl IntoView {
     let ctx = TimelineContext::from_context();
+    let session = ctx.session;
     let area_of =
-        move |lane: usize| ctx.layout.read().band_area(ctx.picked.get()?.lanes.get(lane)?.process());
+        move |lane: usize| ctx.layout.read().band_area(session.new_fault()?.lanes.get(lane)?.process());
     let picture = Memo::new(move |_| {
-        if ctx.picked.read().is_none() {
+        if session.new_fault().is_none() {
             return BandPicture::default();
         }
         let (layout, found) = (ctx.live_layout.get(), ctx.drop_bands.read());
@@ -28,7 +30,7 @@ pub(super) fn DropTarget() -> impl IntoView {
             BandPicture { size: (layout.options.width, layout.height), ..BandPicture::default() };
         for (lane, band) in found.all.iter().enumerate() {
             let Some(area) = area_of(lane) else { continue };
-            if ctx.aim.get().is_none_or(|aim| aim.lane == lane) {
+            if session.aim().is_none_or(|aim| aim.lane == lane) {
                 picture.bands.push(layout.band(band, area, &x));
             } else {
                 picture.pale.push(BandLayout::without_words(band, area, &x));
@@ -37,12 +39,12 @@ pub(super) fn DropTarget() -> impl IntoView {
         picture
     });
     let start = Memo::new(move |_| {
-        let aim = ctx.aim.get()?;
+        let aim = session.aim()?;
         Some((area_of(aim.lane)?, ctx.layout.read().scale.x(SimTime::ZERO + aim.start)))
     });
     let outline = mirrored(move || {
-        let (aim, picked, layout) = (ctx.aim.get()?, ctx.picked.get()?, ctx.layout.get());
-        if ctx.session.is_trying_fault() {
+        let (aim, picked, layout) = (session.aim()?, session.new_fault()?, ctx.layout.get());
+        if session.is_trying_fault() {
             return None;
         }
         let fault = picked.at(aim);
@@ -60,16 +62,17 @@ pub(super) fn DropTarget() -> impl IntoView {
 
 /// Names the fault at the aim, or says why there is none.
 fn place(ctx: TimelineContext) -> Option<String> {
-    if let Some(why) = ctx.refusal.get() {
+    let session = ctx.session;
+    if let Some(why) = session.refusal() {
         return Some(why);
     }
-    let (picked, aim, run) = (ctx.picked.get()?, ctx.aim.get()?, ctx.run.get());
+    let (picked, aim, run) = (session.new_fault()?, session.aim()?, ctx.run.get());
     let fault = picked.at(aim);
     let when = if fault.holds_back_write(aim.start) { ", just before it sends its write" } else { "" };
     Some(format!("{} of {} at {}{when}.", picked.fault.title(), run.name(fault.process()), length(aim.start)))
 }
 
-/// The line below the timeline while a fault is picked up. Screen readers also get the banner's headline, and the bands
+/// The line below the timeline while a fault is picked up, or held over a lane that refuses it. Screen readers also get the banner's headline, and the bands
 /// as one sentence.
 #[component]
 pub(crate) fn DropLine() -> impl IntoView {
@@ -80,7 +83,8 @@ pub(crate) fn DropLine() -> impl IntoView {
             .then(|| session.live_run.read().focus.summary.clone())
     });
     let hint = move || {
-        let how = if ctx.picked.get()?.is_by_key {
+        session.new_fault()?;
+        let how = if session.grip() == Some(Grip::Keys) {
             "Arrow keys aim, Enter adds it, Escape cancels."
         } else {
             "Release it on a lane."
@@ -102,7 +106,7 @@ pub(crate) fn DropLine() -> impl IntoView {
         (!lanes.is_empty()).then(|| format!("At the places tried: {}.", lanes.join("; ")))
     };
     view! {
-        <div id="drop-line" class:visually-hidden=move || ctx.picked.read().is_none()>
+        <div id="drop-line" class:visually-hidden=move || session.new_fault().is_none() && session.refusal().is_none()>
             <p role="status">
                 <b>{move || place(ctx)}</b>" "<span id="drop-result" class="visually-hidden">{move || result.get()}</span>
             </p>

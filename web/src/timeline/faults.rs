@@ -1,6 +1,7 @@
 //! A slider over each fault's block, for keyboards and assistive technology. A touch on the slider
 //! drags the fault instead of scrolling the page.
 
+use editor::{Lane, LaneChange, Move};
 use kernel::{SimTime, Span};
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
@@ -24,7 +25,7 @@ pub(super) fn Faults(main: bool) -> impl IntoView {
     });
     view! {
         <div class="faults" role="group"
-            aria-label="Faults: arrow keys move a fault, up and down change the size of a clock skew, Alt + arrow keys change the duration, N moves it to the next change of the outcome">
+            aria-label="Faults: arrow keys move a fault, up and down change the size of a clock skew, Alt + left and right change the duration, Alt + up and down the lane, N moves it to the next change of the outcome">
             <For each=move || ids.get() key=String::clone let:name><FaultSlider name main /></For>
         </div>
     }
@@ -68,6 +69,11 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
             Some(fault_drag(part)?.moved(arrow(event)?, Span::from_millis(100)))
         }
     };
+    let lane_change = move |is_upwards: bool| {
+        let layout = ctx.layout.get();
+        let from = Lane::at(&layout, layout.block(id()?)?.main.centre())?;
+        Some(LaneChange::to_neighbour(&layout, &name.read_value(), from, is_upwards))
+    };
     let key = move |event: KeyboardEvent| {
         let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
         match event.key().as_str() {
@@ -76,8 +82,12 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
                 ctx.focus_playhead();
             }
             "d" | "D" if is_plain => session.duplicate_fault(&name.get_value()),
+            key @ ("ArrowUp" | "ArrowDown") if event.alt_key() => {
+                let lane = untrack(|| lane_change(key == "ArrowUp"));
+                session.move_by_key(Move::Set { edits: Vec::new(), lane });
+            }
             _ => match untrack(|| edits(&event, is_plain)) {
-                Some(edits) => session.move_by_key(&outcomes.with_point(&name.get_value(), edits)),
+                Some(edits) => session.move_by_key(Move::set(outcomes.with_point(&name.get_value(), edits))),
                 None => return,
             },
         }

@@ -136,7 +136,7 @@ impl Layouts {
             .scenes
             .with(run, |scene| measure("layout", || layout_in(&geometry, &Scene { until, ..scene })));
         // The list of the steps does not follow each move, so their numbers would point to other sentences.
-        if session.is_dragging.get() {
+        if session.is_dragging() {
             layout.steps.clear();
         }
         Shared::new(layout)

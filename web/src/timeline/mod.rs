@@ -32,15 +32,14 @@ pub(crate) use thumbnail::Thumbnail;
 pub(crate) use timing_controls::lease_durations;
 
 use kernel::{ProcessId, RecordId, SimTime};
+use leptos::html;
 use leptos::prelude::*;
-use leptos::{ev, html};
 use scenario::Run;
 use scenario::listing::Visit;
 use timeline::{CausalCone, FlightPath, Hue, Layout, Point, Scale, Scene, describe_receipts};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use self::layouts::Layouts;
-use self::pick_up::{Aim, Picked};
 use crate::state::bands::{Bands, searched};
 use crate::state::compare::Compare;
 use crate::state::playback::Playback;
@@ -51,7 +50,7 @@ use crate::ui::canvas::width_of;
 use crate::ui::focus::focus_in;
 use crate::ui::format::px;
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, mirrored};
 
 /// Height of the minimap with its margin.
 pub(crate) const MINIMAP_HEIGHT: f64 = minimap::HEIGHT + 4.0;
@@ -76,15 +75,13 @@ pub(crate) struct TimelineContext {
     cone: Memo<Option<Shared<CausalCone>>>,
     differs: Memo<Vec<usize>>,
     hover: RwSignal<Hover>,
+    /// The place at which a drag has ended, until the pointer leaves it. A tooltip would cover the result.
+    released_at: RwSignal<Option<Point>>,
     /// The focused duration of a lease.
     focused_timing: RwSignal<Option<timing_controls::FocusedTiming>>,
     layouts: Layouts,
-    /// The new fault that is picked up, its bands, and the place of its drop.
-    picked: RwSignal<Option<Shared<Picked>>>,
+    /// The bands of the fault that is picked up.
     drop_bands: RwSignal<Bands>,
-    aim: RwSignal<Option<Aim>>,
-    /// The reason why the fault cannot be dropped there.
-    refusal: RwSignal<Option<String>>,
     /// True while the store's lane is off the screen.
     pins_store: RwSignal<bool>,
     /// Times at the line of a program that is pointed at.
@@ -119,7 +116,6 @@ impl TimelineContext {
         let needs_handles =
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
         let playback = Playback::from_context();
-        let picked = RwSignal::new(None::<Shared<Picked>>);
         let layouts =
             Layouts::new(session, zoom, run, layouts::options(width_of(root), height), needs_handles);
         let layout = Memo::new(move |_| layouts.of(&run.get(), playback.shown_until.get()));
@@ -141,8 +137,11 @@ impl TimelineContext {
             let record = focused_event.get()?;
             layout.with(|layout| run.with(|run| timeline::cone(run, layout, record).map(Shared::new)))
         });
-        let band_task = Memo::new(move |_| picked.get()?.band_task(session, layout.read().scale));
-        let ctx = Self {
+        let band_task = Memo::new(move |_| {
+            let new_fault = if is_main { session.new_fault()? } else { return None };
+            pick_up::band_task(session, &new_fault, layout.read().scale)
+        });
+        Self {
             session,
             root,
             run,
@@ -155,21 +154,13 @@ impl TimelineContext {
             cone,
             differs,
             hover: RwSignal::default(),
+            released_at: RwSignal::new(None),
             focused_timing,
             layouts,
-            picked,
             drop_bands: searched(session, band_task),
-            aim: RwSignal::new(None),
-            refusal: RwSignal::new(None),
             pins_store: RwSignal::new(false),
             highlighted: RwSignal::default(),
-        };
-        Effect::new(move || {
-            if picked.get().is_some_and(|picked| picked.base != session.document.get()) {
-                ctx.put_down();
-            }
-        });
-        ctx
+        }
     }
 
     pub(crate) fn from_context() -> Self {
@@ -240,14 +231,6 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
         let pointer_handler = pointer_handler.clone();
         move |event: PointerEvent| handle(&pointer_handler, &event)
     });
-    let escaping = pointer_handler.clone();
-    let escape = window_event_listener(ev::keydown, move |event| {
-        if event.key() == "Escape" {
-            escaping.abort();
-            ctx.put_down();
-        }
-    });
-    on_cleanup(move || escape.remove());
     let keep_focus = move |event: MouseEvent| pointer_handler.keep_focus(&event);
     let wheel = move |event: WheelEvent| touches::wheel(ctx, zoom, &event);
     let is_on_page = use_context::<OpenTab>().is_some();
@@ -255,7 +238,7 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
     let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
     let receipts =
         move || describe_receipts(&Scene { until: session.hidden_after.get(), ..Scene::of(&ctx.run.read()) });
-    let is_moving = move || main && session.live_run.get() != session.rested_run();
+    let is_moving = mirrored(move || main && session.live_run.get() != session.rested_run());
     view! {
         <section class="timeline" aria-label=if main { "Timeline" } else { "Timeline of the comparison" }>
             <p class="receipts visually-hidden">{receipts}</p>

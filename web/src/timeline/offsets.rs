@@ -3,6 +3,7 @@
 
 use document::limits::DURATION_MAX;
 use document::text::time;
+use editor::Move;
 use kernel::HostId;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
@@ -50,7 +51,7 @@ fn OffsetSlider(host: HostId) -> impl IntoView {
             _ => return,
         };
         let drag = SkewDrag::of_offset(&ctx.run.read_untracked(), host);
-        session.move_by_key(&drag.map(|drag| drag.stepped(steps)).unwrap_or_default());
+        session.move_by_key(Move::set(drag.map(|drag| drag.stepped(steps)).unwrap_or_default()));
         event.prevent_default();
         event.stop_propagation();
     };

@@ -36,7 +36,7 @@ pub(super) fn OutcomeBand() -> impl IntoView {
         Some(Place { path, axis, row: ctx.layout.get().outcomes? })
     });
     let place = Memo::new(move |_| {
-        if !session.is_held() || ctx.picked.read().is_some() {
+        if !session.is_held() || session.new_fault().is_some() {
             return None;
         }
         let place = of_duration.get().or_else(|| {

@@ -70,7 +70,8 @@ pub(super) fn PinnedStore() -> impl IntoView {
     };
     let name = of(|lane, _, run| run.name(lane.process).to_owned());
     // A fault can be dropped on the lanes that the copy covers.
-    let is_hidden = move || !ctx.pins_store.get() || name.read().is_empty() || ctx.picked.read().is_some();
+    let is_hidden =
+        move || !ctx.pins_store.get() || name.read().is_empty() || ctx.session.new_fault().is_some();
     let scroll = move |_| end.get_untracked().iter().for_each(|end| scroll_to(end, Edge::Bottom));
     view! {
         <div class="pinned-track" aria-hidden="true" style:height=of(|_, area, _| px(area.bottom()))>

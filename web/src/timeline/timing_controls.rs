@@ -2,6 +2,7 @@
 //! shows a handle, which can be dragged by touch.
 
 use document::model::{Client, Scenario};
+use editor::Move;
 use kernel::Span;
 use leptos::ev;
 use leptos::prelude::*;
@@ -35,9 +36,15 @@ pub(super) struct FocusedTiming {
     length: Length,
     /// Number of the handle, counted from the beginning of the run.
     nth: usize,
+    /// False once it has been dragged.
+    pub(super) has_tip: bool,
 }
 
 impl FocusedTiming {
+    fn new(length: Length, nth: usize) -> Self {
+        Self { length, nth, has_tip: true }
+    }
+
     /// Returns true if the picture has the handles of this duration only with every detail.
     pub(super) fn is_detail(&self) -> bool {
         self.length.timing != Timing::Ttl
@@ -125,7 +132,7 @@ impl TimelineContext {
             let path_of = |length: &Length| length.timing_drag(&run.scenario).map(|drag| drag.path);
             Length::all(&run.scenario).into_iter().find(|length| path.is_some() && path_of(length) == path)
         });
-        self.focused_timing.set(all.map(|length| FocusedTiming { length, nth: 0 }));
+        self.focused_timing.set(all.map(|length| FocusedTiming::new(length, 0)));
     }
 
     /// Returns the handle under a pressed pointer.
@@ -140,7 +147,7 @@ impl TimelineContext {
         let all = self.run.with_untracked(|run| Length::all(&run.scenario));
         let found = all.into_iter().find_map(|length| {
             let nth = self.grips_of(&length).iter().position(|place| *place == handle)?;
-            Some(FocusedTiming { length, nth })
+            Some(FocusedTiming::new(length, nth))
         });
         let path = self.timing_drag_of(handle).map(|timing_drag| timing_drag.path);
         let (Some(focused_timing), Some(path), Some(root)) = (found, path, self.root.get_untracked()) else {
@@ -170,7 +177,7 @@ fn TimingSlider(of_lease: Length) -> impl IntoView {
     // The page has fields for the others, under Tune and Setup.
     let is_tab_stop = of_lease.timing == Timing::Ttl || use_context::<OpenTab>().is_none();
     let own = StoredValue::new(of_lease);
-    let first_handle = move || FocusedTiming { length: own.get_value(), nth: 0 };
+    let first_handle = move || FocusedTiming::new(own.get_value(), 0);
     let focused = move || ctx.focused_timing.get().filter(|focused| focused.length == *own.read_value());
     let is_chosen = move || focused().is_some();
     let shown = move || if is_chosen() { ctx.live() } else { ctx };
@@ -186,7 +193,7 @@ fn TimingSlider(of_lease: Length) -> impl IntoView {
     let key = move |event: ev::KeyboardEvent| {
         let Some(micros) = arrow(&event) else { return };
         if let Some(timing_drag) = timing_drag.get_untracked() {
-            session.move_by_key(&timing_drag.by(micros, Span::from_millis(100)));
+            session.move_by_key(Move::set(timing_drag.by(micros, Span::from_millis(100))));
         }
         event.prevent_default();
         event.stop_propagation();

@@ -4,12 +4,33 @@ use kernel::SimTime;
 use leptos::prelude::*;
 use timeline::{Point, Scene, TimingDrag};
 
-use super::TimelineContext;
+use super::{Hover, TimelineContext};
 use crate::state::fault_info::FaultInfo;
 use crate::state::session::Session;
 use crate::ui::format::px;
 
+/// Distance in pixels that the pointer must go from the end of a drag before it gets tooltips again.
+const LEFT_BEHIND: f64 = 32.0;
+
 impl TimelineContext {
+    /// Hides the tooltips at the end of a drag.
+    pub(super) fn hide_tips(self, released_at: Point) {
+        self.released_at.set(Some(released_at));
+        if let Some(focused) = &mut *self.focused_timing.write() {
+            focused.has_tip = false;
+        }
+    }
+
+    /// Shows them again once the pointer has left that place, and the fault that it has dragged.
+    pub(super) fn allow_tips(self, pointer: Point) {
+        let is_far = |end: Point| (end.x - pointer.x).hypot(end.y - pointer.y) > LEFT_BEHIND;
+        let fault = self.hover.read_untracked().fault.clone();
+        let is_on_dragged = fault.is_some() && fault == self.session.selected_fault.get_untracked();
+        if self.released_at.get_untracked().is_some_and(is_far) && !is_on_dragged {
+            self.released_at.set(None);
+        }
+    }
+
     /// Returns the duration of a lease handle.
     pub(super) fn timing_drag_of(self, handle: usize) -> Option<TimingDrag> {
         self.layout.with_untracked(|layout| {
@@ -22,8 +43,11 @@ impl TimelineContext {
     /// Returns text and position of the tooltip, for the element under the pointer or the focused
     /// duration, and whether it is below the position.
     fn said(self, hidden_after: Option<SimTime>) -> Option<(String, Point, bool)> {
-        let (mark, handle) = self.hover.with(|hover| (hover.mark, hover.handle));
-        let handle = handle.or_else(|| self.focused_handle());
+        let is_released = self.released_at.read().is_some();
+        let Hover { mark, handle, fault, point, .. } =
+            if is_released { Hover::default() } else { self.hover.get() };
+        let focused = self.focused_timing.get().filter(|focused| focused.has_tip);
+        let handle = handle.or_else(|| self.grip_of(&focused?));
         if let Some(place) = handle.filter(|_| mark.is_none()) {
             let timing_drag = self.timing_drag_of(place)?;
             let at = self.layout.with(|layout| {
@@ -32,12 +56,12 @@ impl TimelineContext {
             });
             return Some((timing_drag.sentence(), at?, true));
         }
-        if let Some(name) = self.hover.with(|hover| hover.fault.clone()) {
+        if let Some(name) = fault {
             let fault = self.run.with(|run| FaultInfo::find(run, &name))?;
             let top = self.layout.with(|layout| layout.block(fault.id).map(|block| block.main))?;
             return Some((fault.sentence(), Point { x: top.centre().x, y: top.y }, false));
         }
-        if let Some(point) = self.hover.read().point {
+        if let Some(point) = point {
             let run = self.run.read();
             let scene = Scene { until: hidden_after, ..Scene::of(&run) };
             let (said, bar) = timeline::bar_tip(&scene, &self.layout.read(), point)?;

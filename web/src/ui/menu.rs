@@ -35,9 +35,10 @@ pub(crate) fn Menu(
         }
     };
     let leave = move |event: FocusEvent| {
-        if let Some(menu) = menu.get_untracked()
-            && event.related_target().is_some_and(|to| !contains(Some(to)))
-        {
+        let (Some(menu), Some(to)) = (menu.get_untracked(), event.related_target()) else { return };
+        // Safari gives a clicked button no focus, but the nearest ancestor that takes it.
+        let is_ancestor = event.composed_path().includes(&to, 0);
+        if !is_ancestor && !contains(Some(to)) {
             menu.set_open(false);
         }
     };

@@ -11,7 +11,17 @@ pub(crate) struct Shared<T>(SendWrapper<Rc<T>>);
 
 impl<T> Shared<T> {
     pub(crate) fn new(value: T) -> Self {
-        Self(SendWrapper::new(Rc::new(value)))
+        Rc::new(value).into()
+    }
+
+    pub(crate) fn into_rc(self) -> Rc<T> {
+        self.0.take()
+    }
+}
+
+impl<T> From<Rc<T>> for Shared<T> {
+    fn from(value: Rc<T>) -> Self {
+        Self(SendWrapper::new(value))
     }
 }
 

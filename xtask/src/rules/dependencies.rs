@@ -16,7 +16,7 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 17] = [
+const LAYERS: [Layer; 18] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
     Layer { name: "locks", dir: "crates/locks", below: &["kernel", "raft"] },
@@ -34,6 +34,11 @@ const LAYERS: [Layer; 17] = [
     Layer {
         name: "figure",
         dir: "crates/figure",
+        below: &["kernel", "document", "scenario", "explore", "timeline"],
+    },
+    Layer {
+        name: "editor",
+        dir: "crates/editor",
         below: &["kernel", "document", "scenario", "explore", "timeline"],
     },
     Layer { name: "import", dir: "crates/import", below: &["kernel", "document", "scenario"] },
@@ -58,7 +63,7 @@ const LAYERS: [Layer; 17] = [
     Layer {
         name: "web",
         dir: "web",
-        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "import"],
+        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "editor", "import"],
     },
 ];
 

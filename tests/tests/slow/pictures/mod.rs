@@ -1,5 +1,6 @@
 //! Pictures of runs with random faults, and figures, which search for their frames.
 
 mod calm;
+mod editing;
 mod figures;
 mod gestures;

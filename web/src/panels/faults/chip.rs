@@ -1,5 +1,6 @@
 //! The button of a fault. A drag or a key picks the fault up, and a click adds it at the playhead.
 
+use editor::{Grip, Input};
 use explore::PickedFault;
 use kernel::SimTime;
 use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent};
@@ -24,12 +25,12 @@ pub(super) fn Chip(
 ) -> impl IntoView {
     let (session, ctx, playback) =
         (Session::from_context(), TimelineContext::from_context(), Playback::from_context());
-    let is_picked = move || ctx.picked_fault() == Some(fault);
-    let pick_up = move |is_by_key: bool| {
+    let is_picked = move || session.new_fault().is_some_and(|picked| picked.fault == fault);
+    let pick_up = move |grip: Grip| {
         if playback.is_running.get_untracked() {
             playback.show_result();
         }
-        ctx.pick_up(fault, is_by_key);
+        ctx.pick_up(fault, grip);
     };
     let pressed_at = StoredValue::new(None);
     // Browsers send a click after some drags as well.
@@ -45,24 +46,21 @@ pub(super) fn Chip(
         let distance = (event.client_x() - x).abs().max((event.client_y() - y).abs());
         if !was_dragged.get_value() && distance >= DRAG_MIN {
             was_dragged.set_value(true);
-            pick_up(false);
+            pick_up(Grip::Pointer);
         }
         if was_dragged.get_value() {
             ctx.aim_by_pointer(&event);
         }
     };
-    let up = move |_| {
+    let up = move |event: PointerEvent| {
         let was_pressed = pressed_at.write_value().take().is_some();
-        if was_pressed
-            && was_dragged.get_value()
-            && let Some(id) = ctx.drop_fault()
-        {
-            ctx.uncover_fault(id);
+        if was_pressed && was_dragged.get_value() {
+            ctx.drop_by_pointer(&event);
         }
     };
     let cancel = move || {
         if untrack(is_picked) {
-            ctx.put_down();
+            session.send(Input::Cancel);
         }
     };
     let listeners = [window_event_listener(ev::pointermove, moved), window_event_listener(ev::pointerup, up)];
@@ -74,7 +72,7 @@ pub(super) fn Chip(
         } else if is_by_key {
             // A menu would close, and take the focus.
             event.stop_propagation();
-            pick_up(true);
+            pick_up(Grip::Keys);
             ctx.aim_like(&add.run(session.playhead.get_untracked()));
         } else if !was_dragged.get_value() {
             let added = add.run(session.playhead.get_untracked());
@@ -87,7 +85,7 @@ pub(super) fn Chip(
     };
     let key = move |event: KeyboardEvent| {
         if event.key() == "Escape" && untrack(is_picked) {
-            ctx.put_down();
+            session.send(Input::Cancel);
         } else if ctx.aim_by_key(&event).is_none() {
             return;
         }

@@ -20,7 +20,7 @@ pub(super) fn Offer() -> impl IntoView {
     Effect::new(move || {
         let (checked, run, id) = (session.document.get(), session.run.get(), session.selected_fault.get());
         offer.set_if_changed(None);
-        let is_at_rest = !session.is_dragging.get() && session.progress.get().is_none();
+        let is_at_rest = !session.is_dragging() && session.progress.get().is_none();
         let is_wanted = is_at_rest && run.inputs_taken <= INPUTS_MAX;
         if is_wanted && let Some(id) = id {
             waiting.call(move || offer.set_if_changed(fault_offer(&checked.document, &run, &id)));

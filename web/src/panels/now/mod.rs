@@ -48,7 +48,7 @@ pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
         );
         next.into_iter().for_each(|at| session.seek(at));
     };
-    let is_moving = move || playback.is_running.get() || session.is_dragging.get();
+    let is_moving = move || playback.is_running.get() || session.is_dragging();
     view! {
         <div class="now-steps">
             <IconButton id="message-back" label="Previous message" icon=STEP_BACK on_press=move || step(false) />

@@ -1,16 +1,17 @@
 //! A slider and a field for each setting.
 
 use document::Dur;
+use editor::{Grip, Input};
 use kernel::Span;
 use leptos::ev::{Event, KeyboardEvent};
+use leptos::html;
 use leptos::prelude::*;
 
 use crate::panels::field::TextInput;
 use crate::state::session::Session;
-use crate::state::tune::{Slider, Sliders};
+use crate::state::tune::{Slider, Sliders, Tuner};
 use crate::timeline::TimelineContext;
 use crate::ui::format::{field_length, normalize_duration, slider_length};
-use crate::ui::signal::SetIfChanged as _;
 use crate::ui::terms::definition;
 
 #[component]
@@ -38,20 +39,35 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
     };
     let (name, key) = (of(|slider| slider.name.to_owned()), of(|slider| slider.key.clone()));
     let text = of(|slider| field_length(Span::from_micros(slider.value)));
-    // One drag is one undo step.
-    let begins = StoredValue::new(true);
-    let slid = move |event: Event| {
-        if !session.is_dragging.get_untracked() {
-            session.hold_by_key();
+    let (input, tuner) = (follow(slider), Tuner::from_context());
+    let is_pressed = StoredValue::new(false);
+    let press = move |_| {
+        is_pressed.set_value(true);
+        session.begin(Grip::Pointer, None);
+    };
+    let release = move |end: Input| {
+        if is_pressed.get_value() && untrack(|| session.is_dragging()) {
+            session.send(end);
         }
-        if event_target_value(&event).parse().is_ok_and(|value| sliders.set(nth, value, begins.get_value())) {
-            begins.set_value(false);
+        is_pressed.set_value(false);
+    };
+    let slid = move |event: Event| {
+        let is_cancelled = is_pressed.get_value() && !untrack(|| session.is_dragging());
+        if is_cancelled {
+            // The browser goes on moving the thumb until the release.
+            untrack(|| show(input, slider));
+        } else if let Ok(value) = event_target_value(&event).parse() {
+            sliders.set(nth, value);
         }
     };
-    let drag = move |is_on: bool| session.is_dragging.set_if_changed(is_on);
+    let escape = move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            sliders.revert();
+        }
+    };
     let apply = move |text: String| match text.parse::<Dur>() {
         Ok(Dur(value)) => {
-            sliders.set(nth, value.as_micros(), true);
+            tuner.as_one_step(&|| sliders.set(nth, value.as_micros()));
             untrack(|| sliders.problem()).is_none()
         }
         Err(why) => {
@@ -66,8 +82,7 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
             "ArrowDown" => value.saturating_sub(step),
             _ => return,
         };
-        session.hold_by_key();
-        sliders.set(nth, value, true);
+        sliders.set(nth, value);
         event.prevent_default();
     };
     // The timeline shows the outcomes of the focused duration while it is held.
@@ -78,24 +93,26 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
             <label for=id.clone() data-definition=of(|slider| definition(slider.name).to_owned())>{name}</label>
             <input type="range" data-slider=key aria-label=name
                 aria-valuetext=of(|slider| slider_length(Span::from_micros(slider.value)))
-                node_ref=follow(slider) on:input=slid on:change=move |_| begins.set_value(true)
-                on:pointerdown=move |_| { begins.set_value(true); drag(true) }
-                on:pointerup=move |_| drag(false) on:pointercancel=move |_| drag(false) />
+                node_ref=input on:input=slid on:keydown=escape on:pointerdown=press
+                on:pointerup=move |_| release(Input::Commit) on:pointercancel=move |_| release(Input::Cancel) />
             <TextInput value=text apply normalize=normalize_duration attr:id=id attr:data-duration=key on:keydown=stepped />
         </div>
     }
 }
 
-/// Keeps the thumb at the slider's value. The range is set first, because the browser limits the value to it.
-fn follow(slider: Memo<Option<Slider>>) -> NodeRef<leptos::html::Input> {
-    let input = NodeRef::<leptos::html::Input>::new();
-    Effect::new(move || {
-        if let (Some(input), Some(slider)) = (input.get(), slider.get()) {
-            input.set_min(&slider.least.to_string());
-            input.set_max(&slider.most.to_string());
-            input.set_step(&slider.step.to_string());
-            input.set_value(&slider.value.to_string());
-        }
-    });
+/// Keeps the thumb at the slider's value.
+fn follow(slider: Memo<Option<Slider>>) -> NodeRef<html::Input> {
+    let input = NodeRef::new();
+    Effect::new(move || show(input, slider));
     input
+}
+
+/// Sets the range first, because the browser limits the value to it.
+fn show(input: NodeRef<html::Input>, slider: Memo<Option<Slider>>) {
+    if let (Some(input), Some(slider)) = (input.get(), slider.get()) {
+        input.set_min(&slider.least.to_string());
+        input.set_max(&slider.most.to_string());
+        input.set_step(&slider.step.to_string());
+        input.set_value(&slider.value.to_string());
+    }
 }

@@ -17,7 +17,7 @@ pub(crate) struct History {
     open: usize,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 struct Revision {
     /// Parent revision; `None` for the first.
     from: Option<usize>,
@@ -26,6 +26,8 @@ struct Revision {
     /// Distance from the first revision.
     depth: usize,
     snapshot: Option<Snapshot>,
+    /// The duration from which its run was continued. It is not stored, so after a reload the continued one counts.
+    written_duration: Option<Box<str>>,
 }
 
 /// Saved content of a revision.
@@ -77,7 +79,7 @@ pub(crate) struct HistoryRow {
 impl History {
     /// Creates a history with one open revision.
     pub(crate) fn new() -> Self {
-        Self { all: vec![Revision { from: None, next: None, depth: 0, snapshot: None }], open: 0 }
+        Self { all: vec![Revision::default()], open: 0 }
     }
 
     /// Saves the open revision and opens a new child of it.
@@ -90,7 +92,7 @@ impl History {
     pub(crate) fn append(&mut self) {
         let new = self.all.len();
         let depth = self.all[self.open].depth + 1;
-        self.all.push(Revision { from: Some(self.open), next: None, depth, snapshot: None });
+        self.all.push(Revision { from: Some(self.open), depth, ..Revision::default() });
         self.all[self.open].next = Some(new);
         self.open = new;
     }
@@ -141,6 +143,15 @@ impl History {
             snapshot.change = Some(change.clone());
         }
         change
+    }
+
+    /// Returns the written duration of the open revision.
+    pub(crate) fn written_duration(&self) -> Option<&str> {
+        self.all[self.open].written_duration.as_deref()
+    }
+
+    pub(crate) fn set_written_duration(&mut self, duration: &str) {
+        self.all[self.open].written_duration = Some(duration.into());
     }
 
     /// Returns the target of undo.

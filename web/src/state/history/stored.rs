@@ -97,7 +97,13 @@ impl History {
                 summary: RevisionSummary { sentence, tone: *TONES.get(tone)? },
                 change: None,
             };
-            history.all.push(Revision { from, next, depth, snapshot: Some(snapshot) });
+            history.all.push(Revision {
+                from,
+                next,
+                depth,
+                snapshot: Some(snapshot),
+                written_duration: None,
+            });
         }
         Some(history)
     }

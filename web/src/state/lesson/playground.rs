@@ -62,7 +62,7 @@ impl Playground {
             if goal.is_repair() {
                 return is_judged.get() && repair.holds();
             }
-            if session.is_dragging.get() {
+            if session.is_dragging() {
                 return last == Some(&true);
             }
             goal.is_reached(&session.document.read().document, &session.run.read())

@@ -44,7 +44,7 @@ impl Repair {
             }
             session.document.track();
             let openings = session.openings.get();
-            if session.is_dragging.get() || session.progress.read().is_some() {
+            if session.is_dragging() || session.progress.read().is_some() {
                 return;
             }
             if opened.read_value().as_ref().is_none_or(|(known, _)| *known != openings) {

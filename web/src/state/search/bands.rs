@@ -2,6 +2,7 @@
 
 use document::Document;
 use document::model::FaultKind;
+use editor::ValidDocument;
 use explore::{AttackRows, BandSearch, CommonFault, DropLane, PickedFault, Vary};
 use kernel::{ProcessId, Span};
 use scenario::{Band, BandPart, Colour, simulate};
@@ -63,13 +64,14 @@ pub(super) fn of_values(
 }
 
 pub(super) fn of_drops(document: &Document, drops: &Drops) -> Result<BandSearch, String> {
-    let run = simulate(&document.scenario().map_err(|problems| problems.to_string())?);
+    let open = ValidDocument::new(document.clone()).map_err(|problems| problems.to_string())?;
+    let run = simulate(&open.scenario);
+    let written =
+        open.continued_from(&drops.written_duration).rewound().map_err(|problems| problems.to_string())?;
     let fault = all_faults().nth(drops.fault).ok_or("There is no such fault.")?;
-    let mut written = document.clone();
-    written.set("duration", &drops.written_duration).map_err(|problem| problem.message)?;
     let mut lanes = Vec::new();
     for lane in &drops.lanes {
-        lanes.push(DropLane::new(&written, &run, fault, lane.map(ProcessId))?);
+        lanes.push(DropLane::new(&written.document, &run, fault, lane.map(ProcessId))?);
     }
     Ok(BandSearch::of_lanes(&run, lanes, Span::from_micros(drops.from_us), Span::from_micros(drops.to_us)))
 }

@@ -31,9 +31,7 @@ pub(crate) use task::{AssumptionRow, AttemptReport, OtherChange, OtherFaults, Re
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};
 
-/// Maximum number of inputs of a run for the searches that start by themselves. A slice cannot
-/// interrupt a run, and they need hundreds of them.
-pub(crate) const INPUTS_MAX: u64 = 20_000;
+pub(crate) use editor::INPUTS_MAX;
 
 /// A search that the user starts. It ends early if the document changes.
 #[derive(Clone, Copy)]

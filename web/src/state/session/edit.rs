@@ -7,7 +7,6 @@ use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use timeline::Edit;
 
-use super::open::checked;
 use super::{Draft, Session, ValidDocument, differs};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -16,40 +15,39 @@ use crate::ui::signal::SetIfChanged as _;
 pub(crate) type WithFault = Result<(Document, String), String>;
 
 impl Session {
-    /// Returns a document after a change. If that is invalid, shows the reason.
-    pub(super) fn checked(
-        self,
-        mut document: Document,
-        change: &dyn Fn(&mut Document) -> Result<(), Problem>,
-    ) -> Option<Shared<ValidDocument>> {
-        match change(&mut document).map_err(Problems::from).and_then(|()| ValidDocument::new(document)) {
-            Ok(checked) => {
-                self.rejection.set_if_changed(None);
-                Some(Shared::new(checked))
-            }
-            Err(mut problems) => {
-                // The user has seen no text, and so no lines.
-                problems.0.iter_mut().for_each(|problem| problem.line = None);
-                self.rejection.set(Some(problems.to_string()));
-                None
-            }
-        }
+    /// Shows why an edit was not applied, or takes that message away.
+    pub(super) fn reject(self, problems: Option<Problems>) {
+        self.rejection.set_if_changed(problems.map(|mut problems| {
+            // The user has seen no text, and so no lines.
+            problems.0.iter_mut().for_each(|problem| problem.line = None);
+            problems.to_string()
+        }));
+    }
+
+    /// Returns the open document after a change. If that is invalid, shows the reason.
+    fn changed(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> Option<ValidDocument> {
+        self.let_go();
+        let open = self.document.get_untracked();
+        let mut document = open.document.clone();
+        self.reject(None);
+        let changed = change(&mut document).map_err(Problems::from).and_then(|()| open.followed_by(document));
+        changed.map_err(|problems| self.reject(Some(problems))).ok()
     }
 
     /// Replaces the document with `text`, as it is typed. Keeps an invalid text as a draft and
     /// returns false. `begins` starts a new undo step.
     pub(crate) fn edit_text(self, text: &str, begins: bool) -> bool {
-        match checked(text) {
+        self.let_go();
+        let open = self.document.get_untracked();
+        match Document::parse(text).and_then(|typed| open.followed_by(typed)) {
             Ok(checked) => {
                 if begins {
-                    self.save_undo_step();
+                    self.add_undo_step(&open, self.current_run());
                 }
                 // A pasted scenario can have quite another scale.
-                let has_other_duration =
-                    checked.scenario.duration != self.document.read_untracked().scenario.duration;
+                let has_other_duration = checked.scenario.duration != open.scenario.duration;
                 self.document.set(Shared::new(checked));
                 if has_other_duration {
-                    self.mark_as_written(self.document.read_untracked().scenario.duration);
                     self.fit();
                 }
                 self.rejection.set_if_changed(None);
@@ -65,27 +63,20 @@ impl Session {
 
     /// Applies edits as one undo step.
     pub(crate) fn commit(self, edits: &[Edit]) {
-        self.commit_change(&|document| set_all(document, edits));
+        self.commit_change(&|document| edits.iter().try_for_each(|(path, value)| document.set(path, value)));
     }
 
     /// Applies any change of the document as one undo step. Unless it sets the duration, the run gets its result.
     pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
-        self.apply_drag();
+        let Some(mut changed) = self.changed(change) else { return false };
         let open = self.document.get_untracked();
-        let Some(mut changed) = self.checked(open.document.clone(), change) else { return false };
-        if changed.scenario.duration != open.scenario.duration {
-            self.mark_as_written(changed.scenario.duration);
-        } else if !has_same_run(&changed.scenario, &open.scenario) {
-            changed = self.with_result(changed);
+        if changed.scenario.duration == open.scenario.duration
+            && !has_same_run(&changed.scenario, &open.scenario)
+        {
+            changed = changed.with_result();
         }
-        self.commit_valid(changed);
+        self.commit_valid(Shared::new(changed));
         true
-    }
-
-    fn commit_valid(self, new: Shared<ValidDocument>) {
-        self.apply_drag();
-        self.save_undo_step();
-        self.document.set(new);
     }
 
     /// Sets a value, and adjusts other values so that the document stays valid.
@@ -97,8 +88,7 @@ impl Session {
     pub(crate) fn with_fault(self, kind: FaultKind, on: &str, at: SimTime) -> WithFault {
         let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
         let sized = FaultDrop::new(&checked.document, &run, PickedFault::Kind(kind), on)?;
-        // A fault after the end would have no effect.
-        let dropped = sized.at(at.min(run.horizon()).since(SimTime::ZERO))?;
+        let (dropped, _) = sized.added(at.min(run.horizon()).since(SimTime::ZERO))?;
         Ok((dropped.document, dropped.id))
     }
 
@@ -122,20 +112,24 @@ impl Session {
 
     /// Replaces the document as one undo step. Returns false if the new one is invalid.
     pub(crate) fn commit_document(self, new: &Document) -> bool {
-        let Some(new) = self.valid(new) else { return false };
-        self.commit_valid(new);
+        let Some(new) = self.replaced_by(new) else { return false };
+        self.commit_valid(Shared::new(new));
         true
     }
 
     /// Does the same with a changed copy of the open document, and continues its run as far as the result needs.
     pub(crate) fn commit_with_result(self, changed: &Document) -> bool {
-        let Some(changed) = self.valid(changed) else { return false };
-        self.commit_valid(self.with_result(changed));
+        let Some(changed) = self.replaced_by(changed) else { return false };
+        let changed = changed.continued_from(self.document.get_untracked().written_duration());
+        self.commit_valid(Shared::new(changed.with_result()));
         true
     }
 
-    fn valid(self, document: &Document) -> Option<Shared<ValidDocument>> {
-        self.checked(document.clone(), &|_| Ok(()))
+    fn replaced_by(self, new: &Document) -> Option<ValidDocument> {
+        self.changed(&|document| {
+            document.clone_from(new);
+            Ok(())
+        })
     }
 
     /// Replaces the document as one undo step, and selects a fault of the new one.
@@ -151,8 +145,8 @@ impl Session {
 
     /// Replaces the document within the current undo step.
     pub(crate) fn overwrite(self, new: &Document) {
-        if let Some(new) = self.valid(new) {
-            self.document.set(new);
+        if let Some(new) = self.replaced_by(new) {
+            self.document.set(Shared::new(new));
         }
     }
 
@@ -210,8 +204,7 @@ impl Session {
     /// Restores the original document, or the embedded one of a figure.
     pub(crate) fn reset(self) {
         if self.can_reset() {
-            self.save_undo_step();
-            self.document.set(untrack(|| self.before_own_edits()));
+            self.commit_valid(untrack(|| self.before_own_edits()));
             self.fit();
         }
         self.rejection.set_if_changed(None);
@@ -227,10 +220,6 @@ fn has_same_run(one: &Scenario, other: &Scenario) -> bool {
         && one.network == other.network
         && one.host == other.host
         && one.sweeper == other.sweeper
-}
-
-pub(super) fn set_all(document: &mut Document, edits: &[Edit]) -> Result<(), Problem> {
-    edits.iter().try_for_each(|(path, value)| document.set(path, value))
 }
 
 /// Returns the time from a fault to its copy: a tenth of the run, in whole seconds if that is at least

@@ -1,9 +1,8 @@
 //! State of the page: one document, and the values that are computed from it.
 
-mod drag;
-mod duration;
 mod edit;
 mod focus;
+mod gesture;
 mod open;
 mod save;
 mod simulate;
@@ -18,20 +17,19 @@ use scenario::Run;
 use scenario::link::Comparison;
 use timeline::View;
 
-pub(crate) use drag::BeforeDrag;
-use drag::Preview;
-use duration::Continuation;
 pub(crate) use edit::WithFault;
+pub(crate) use editor::ValidDocument;
 pub(crate) use focus::CausalReach;
-pub(crate) use open::{Choice, OpenRequest, ValidDocument, decisive_instant};
+use gesture::Gesture;
+pub(crate) use open::{Choice, OpenRequest, decisive_instant};
 use save::Baseline;
+use simulate::Simulator;
 pub(crate) use simulate::awaits_test;
 pub(crate) use switch::Bookmark;
 
 use crate::state::history::History;
 use crate::state::library::Library;
 use crate::ui::shared::Shared;
-use crate::ui::timer::Debounce;
 
 /// An invalid document that is being edited.
 #[derive(Clone, PartialEq)]
@@ -48,13 +46,8 @@ pub(crate) struct Session {
     /// The open story, the names of its processes, and the kinds of its lock service and stores. The
     /// available switches depend only on these. Most edits leave them as they are.
     pub(crate) kinds: Memo<(Choice, Vec<String>)>,
-    /// True while a pointer drags a fault or a duration, and while a new fault is picked up.
-    pub(crate) is_dragging: RwSignal<bool>,
-    is_moved_by_keys: RwSignal<bool>,
-    pointer_rest: StoredValue<Debounce, LocalStorage>,
-    key_rest: StoredValue<Debounce, LocalStorage>,
-    /// The durations to which edits have continued the open scenario. An undo can return to any of them.
-    continuations: StoredValue<Vec<Continuation>>,
+    gesture: Gesture,
+    simulator: Simulator,
     /// The original document, before edits.
     original: RwSignal<Shared<ValidDocument>>,
     /// In a figure, the original with the changes of its author.
@@ -102,9 +95,6 @@ pub(crate) struct Session {
     /// Id of the selected fault.
     pub(crate) selected_fault: RwSignal<Option<String>>,
     pub(crate) run: Memo<Shared<Run>>,
-    preview: RwSignal<Option<Preview>>,
-    /// The run with a new fault at the place where the pointer has last rested.
-    tried_run: RwSignal<Option<Shared<Run>>>,
     /// The run of a drag's latest move, and otherwise `run`. Each reader makes every move slower.
     pub(crate) live_run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.

@@ -1,48 +1,25 @@
 //! Opens documents: a story or its variant, or the target of a link.
 
-use document::Problems;
-use document::{Document, model::Scenario};
+use document::{Document, Problems, model::Scenario};
 use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::link::{Comparison, Link};
 use scenario::{Run, Tone};
 use timeline::View;
 
-use super::drag::{KEY_REST_MS, POINTER_REST_MS};
-use super::simulate::simulate;
-use super::{CausalReach, Draft, Focus, Preview, Session};
+use super::{CausalReach, Draft, Focus, Gesture, Session, Simulator, ValidDocument};
 use crate::state::history::History;
 use crate::state::library::Library;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
-use crate::ui::timer::Debounce;
 
-/// A valid document and its scenario.
-pub(crate) struct ValidDocument {
-    pub(crate) document: Document,
-    pub(crate) scenario: Scenario,
-}
-
-impl ValidDocument {
-    pub(crate) fn new(document: Document) -> Result<Self, Problems> {
-        let scenario = document.scenario()?;
-        Ok(Self { document, scenario })
-    }
-
-    /// Returns the names of the processes, and the kinds of the lock service and of the stores.
-    fn kinds(&self) -> Vec<String> {
-        let scenario = &self.scenario;
-        let stores = scenario.store.iter().map(|store| format!("{} {}", store.name, store.kind.name()));
-        let workers = scenario.worker.iter().map(|worker| worker.name.clone());
-        let nodes = scenario.lock.nodes().iter().cloned();
-        stores.chain([scenario.lock.kind().name.to_string()]).chain(nodes).chain(workers).collect()
-    }
-
-    /// Returns the ids of all faults, disabled ones included.
-    pub(crate) fn fault_ids(&self) -> Vec<String> {
-        self.scenario.fault.iter().map(|fault| fault.id().to_string()).collect()
-    }
+/// Returns the names of the processes, and the kinds of the lock service and of the stores.
+fn kinds(scenario: &Scenario) -> Vec<String> {
+    let stores = scenario.store.iter().map(|store| format!("{} {}", store.name, store.kind.name()));
+    let workers = scenario.worker.iter().map(|worker| worker.name.clone());
+    let nodes = scenario.lock.nodes().iter().cloned();
+    stores.chain([scenario.lock.kind().name.to_string()]).chain(nodes).chain(workers).collect()
 }
 
 /// A story and its variant.
@@ -135,13 +112,9 @@ impl Session {
 
     pub(super) fn with(opened: OpenRequest, history: History) -> Self {
         let document = RwSignal::new(opened.document);
-        let is_dragging = RwSignal::new(false);
-        let (run, progress) = simulate(document, is_dragging);
-        let preview = RwSignal::new(None::<Preview>);
-        let live_run = Memo::new(move |_| match preview.get() {
-            Some(preview) if preview.base == document.get() => preview.run,
-            Some(_) | None => run.get(),
-        });
+        let gesture = Gesture::new();
+        let (simulator, run) = Simulator::start(document, gesture.is_dragging());
+        let live_run = Memo::new(move |_| gesture.previewed_run().unwrap_or_else(|| run.get()));
         let playhead = RwSignal::new(opened.at.unwrap_or_else(|| decisive_instant(&run.get_untracked())));
         let focus: RwSignal<Option<Focus>> = RwSignal::new(None);
         let focused_event = Memo::new(move |_| {
@@ -156,12 +129,9 @@ impl Session {
         let choice = RwSignal::new(opened.choice);
         Self {
             choice,
-            kinds: Memo::new(move |_| (choice.get(), document.read().kinds())),
-            is_dragging,
-            is_moved_by_keys: RwSignal::new(false),
-            pointer_rest: StoredValue::new_local(Debounce::new(POINTER_REST_MS)),
-            key_rest: StoredValue::new_local(Debounce::new(KEY_REST_MS)),
-            continuations: StoredValue::default(),
+            kinds: Memo::new(move |_| (choice.get(), kinds(&document.read().scenario))),
+            gesture,
+            simulator,
             document,
             original: RwSignal::new(opened.original),
             embedded: RwSignal::new(None),
@@ -186,12 +156,10 @@ impl Session {
             shows_playhead: RwSignal::new(false),
             before_edit: RwSignal::new(None),
             run,
-            preview,
-            tried_run: RwSignal::new(None),
             live_run,
             fits: RwSignal::new(0),
             fitted: StoredValue::new(None),
-            progress,
+            progress: simulator.progress,
             focus,
             focused_event,
             reach,
@@ -205,9 +173,8 @@ impl Session {
     }
 
     pub(super) fn show(self, opened: OpenRequest, history: History, draft: Option<Draft>) {
+        self.let_go();
         self.with_history(|now| *now = history);
-        self.continuations.write_value().clear();
-        self.is_moved_by_keys.set_if_changed(false);
         self.original.set(opened.original);
         self.document.set(opened.document);
         self.choice.set_if_changed(opened.choice);

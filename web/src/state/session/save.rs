@@ -70,7 +70,7 @@ impl Session {
 
     /// Makes a change that shows something, such as the solution of a lesson. The user's entry stays as it is.
     pub(crate) fn demonstrate(self, change: &dyn Fn()) {
-        self.save();
+        self.let_go_and_save();
         let before = self.baselines.read_untracked().last().cloned();
         change();
         let Some(before) = before.filter(|before| !before.has_content_of(&self.baseline(Target::New))) else {
@@ -82,6 +82,14 @@ impl Session {
             Target::New => Target::Story(None),
         };
         self.baselines.write().push(self.baseline(target));
+    }
+
+    /// Ends any gesture, and saves its result.
+    pub(crate) fn let_go_and_save(self) {
+        if !has_crashed() {
+            self.let_go();
+            self.save();
+        }
     }
 
     /// Saves the document if it has changed.

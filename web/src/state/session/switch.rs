@@ -139,7 +139,7 @@ impl Session {
     /// Opens a document as a new scenario of the user. Returns false if it is invalid.
     pub(crate) fn open_new(self, text: &str) -> bool {
         let Ok(request) = OpenRequest::text(text, &Choice::default()) else { return false };
-        self.save();
+        self.let_go_and_save();
         self.enter(Opening::new(request, None, Target::New));
         self.keep();
         true
@@ -150,7 +150,7 @@ impl Session {
         if untrack(|| self.key()).as_ref() == Some(key) {
             return;
         }
-        self.save();
+        self.let_go_and_save();
         match Opening::of_entry(key.clone(), entry.clone()) {
             Ok(opening) => self.enter(opening),
             Err(problem) => self.rejection.set(Some(problem)),
@@ -159,7 +159,7 @@ impl Session {
 
     /// Opens a document, or the last version of the user's scenario with this id.
     pub(crate) fn switch_to(self, request: OpenRequest, id: Option<&str>) {
-        self.save();
+        self.let_go_and_save();
         self.enter(Opening::of_request(self.library, request, id));
     }
 

@@ -2,6 +2,7 @@
 
 use document::Document;
 use leptos::prelude::*;
+use scenario::Run;
 
 use super::open::checked;
 use super::{Session, ValidDocument};
@@ -10,12 +11,21 @@ use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 impl Session {
-    /// Starts an undo step with the current document. Called once per gesture, before its first
-    /// edit.
-    pub(crate) fn save_undo_step(self) {
-        let (text, summary) = (self.text(), self.summary());
-        self.before_edit.set(self.current_run());
-        self.with_history(|history| history.branch(&text, summary));
+    /// Makes a revision the open document, as one undo step.
+    pub(super) fn commit_valid(self, new: Shared<ValidDocument>) {
+        self.let_go();
+        self.add_undo_step(&self.document.get_untracked(), self.current_run());
+        self.document.set(new);
+    }
+
+    /// Adds a step whose undo leads to this document. `run` is its run, unless that is still being simulated.
+    pub(super) fn add_undo_step(self, before: &ValidDocument, run: Option<Shared<Run>>) {
+        let summary = run.as_deref().map_or_else(|| self.summary(), RevisionSummary::new);
+        self.before_edit.set(run);
+        self.with_history(|history| {
+            history.set_written_duration(before.written_duration());
+            history.branch(&before.document.to_toml(), summary);
+        });
     }
 
     pub(super) fn text(self) -> String {
@@ -39,11 +49,6 @@ impl Session {
         done
     }
 
-    /// Returns a number that changes with every new revision, undo and redo.
-    pub(crate) fn history_version(self) -> u32 {
-        self.history_version.get_untracked()
-    }
-
     fn read_history<R>(self, read: impl FnOnce(&History) -> R) -> R {
         self.history_version.track();
         self.history.with_value(read)
@@ -61,11 +66,15 @@ impl Session {
 
     /// Opens another revision.
     pub(crate) fn open_revision(self, nth: usize) {
-        self.apply_drag();
+        self.let_go();
         let (text, summary) = (self.text(), self.summary());
+        self.history.write_value().set_written_duration(self.document.read_untracked().written_duration());
         let Some(found) = self.with_history(|history| history.check_out(nth, &text, summary)) else { return };
         match checked(&found) {
-            Ok(checked) => {
+            Ok(mut checked) => {
+                if let Some(written) = self.history.read_value().written_duration() {
+                    checked = checked.continued_from(written);
+                }
                 self.before_edit.set(self.current_run());
                 self.fit_to_revision(&checked);
                 self.document.set(Shared::new(checked));
@@ -77,23 +86,25 @@ impl Session {
     }
 
     pub(crate) fn undo(self) {
+        self.let_go();
         if let Some(previous) = self.history.with_value(|history| history.previous()) {
             self.open_revision(previous);
         }
     }
 
     pub(crate) fn redo(self) {
+        self.let_go();
         if let Some(next_open) = self.history.with_value(|history| history.next_open()) {
             self.open_revision(next_open);
         }
     }
 
     pub(crate) fn can_undo(self) -> bool {
-        self.read_history(|history| history.previous().is_some())
+        self.gesture.has_changed_page() || self.read_history(|history| history.previous().is_some())
     }
 
     pub(crate) fn can_redo(self) -> bool {
-        self.read_history(|history| history.next_open().is_some())
+        !self.gesture.has_changed_page() && self.read_history(|history| history.next_open().is_some())
     }
 }
 

@@ -6,6 +6,7 @@ mod sheet;
 mod sliders;
 
 use document::Document;
+use editor::{Grip, Input, Move};
 use explore::Settings;
 use kernel::Span;
 use leptos::prelude::*;
@@ -120,7 +121,7 @@ impl Tuner {
     /// Gives the subject these values of its [`Settings`], in microseconds, as one undo step.
     pub(crate) fn apply(self, values: &[u64]) {
         match self.with_values(values) {
-            Ok(document) => self.open(&document, true),
+            Ok(document) => self.as_one_step(&|| self.slide_to(document.clone())),
             Err(why) => self.session.rejection.set(Some(why)),
         }
     }
@@ -131,16 +132,30 @@ impl Tuner {
         settings.and_then(|settings| settings.with(&values)).map_err(|problems| reason(&problems))
     }
 
-    /// Opens a changed subject. `begins` starts a new undo step.
-    fn open(self, changed: &Document, begins: bool) {
-        let session = self.session;
-        let is_return = self.subject.get_untracked() != session.document.get_untracked();
-        let own_fault = self.shown.get_untracked().filter(|_| is_return).map(|shown| shown.own_fault);
-        if begins {
-            session.save_undo_step();
+    /// Makes the moves of a change a gesture of their own.
+    pub(crate) fn as_one_step(self, change: &dyn Fn()) {
+        self.session.let_go();
+        change();
+        self.session.let_go();
+    }
+
+    /// Opens a changed subject, as a move of the slider's drag or of a series of keys.
+    fn slide_to(self, changed: Document) {
+        let (session, subject) = (self.session, self.subject.get_untracked());
+        let is_return = subject != session.document.get_untracked();
+        let own_fault =
+            if is_return { self.shown.get_untracked().map(|shown| shown.own_fault) } else { None };
+        let change = match subject.followed_by(changed) {
+            Ok(changed) => Move::Replace(Box::new(changed)),
+            Err(problems) => return session.rejection.set(Some(reason(&problems))),
+        };
+        if untrack(|| session.grip()) == Some(Grip::Pointer) {
+            session.send(Input::Move(change));
+            // The sliders and the figures read the document.
+            session.send(Input::Rest);
+        } else {
+            session.move_by_key(change);
         }
-        session.overwrite(changed);
-        session.continue_to_result();
         if let Some(fault) = own_fault {
             session.select_fault(fault);
             self.seek_result();

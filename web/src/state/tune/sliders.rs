@@ -127,14 +127,13 @@ impl Sliders {
         self.invalid.set_if_changed(None);
     }
 
-    /// Moves one slider. `begins` starts a new undo step. Returns true if the document has changed.
-    pub(crate) fn set(self, nth: usize, value: u64, begins: bool) -> bool {
+    /// Moves one slider.
+    pub(crate) fn set(self, nth: usize, value: u64) {
         let mut all: Vec<Slider> = untrack(|| (0..self.count()).filter_map(|nth| self.get(nth)).collect());
-        let Some(moved) = all.get_mut(nth) else { return false };
+        let Some(moved) = all.get_mut(nth) else { return };
         moved.value = value;
         if all == self.valid.get_untracked().1 {
-            self.revert();
-            return false;
+            return self.revert();
         }
         let changed = self.document_with(&all);
         self.invalid.set_if_changed(changed.as_ref().err().map(|why| Invalid {
@@ -142,7 +141,9 @@ impl Sliders {
             values: all.iter().map(|slider| slider.value).collect(),
             why: why.clone(),
         }));
-        changed.map(|document| self.tuner.open(&document, begins)).is_ok()
+        if let Ok(document) = changed {
+            self.tuner.slide_to(document);
+        }
     }
 
     fn document_with(self, all: &[Slider]) -> Result<document::Document, String> {
