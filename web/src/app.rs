@@ -7,7 +7,7 @@ use timeline::schedule::Schedule;
 use crate::browser::{address, keys, start, storage, transfer};
 use crate::panels::chapter_bar::ChapterBar;
 use crate::panels::compare::Compared;
-use crate::panels::faults::{Palette, SelectedFault};
+use crate::panels::faults::{Palette, RemoveInToolbar, SelectedFault};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::fixes::CellRun;
 use crate::panels::header::Header;
@@ -166,7 +166,7 @@ fn Page(room: Room) -> impl IntoView {
             <CardsBelowVerdict />
             <div class="dock" node_ref=dock>
                 <Palette />
-                <div class="controls"><PlaybackButtons /><EditButtons /></div>
+                <div class="controls"><PlaybackButtons /><EditButtons /><RemoveInToolbar /></div>
             </div>
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>

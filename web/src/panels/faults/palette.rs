@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use timeline::FaultFamily;
 
 use super::chip::Chip;
-use super::selected::RemoveButton;
+use super::remove::RemoveButton;
 use crate::state::session::Session;
 use crate::ui::menu::Menu;
 use crate::ui::options::{Options, chosen_or_first};

@@ -10,13 +10,14 @@ use scenario::system::deciding_instant;
 
 use super::list::{fault_of, title_of};
 use super::offer::Offer;
+use super::remove::RemoveButton;
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::{FaultInfo, fault_named};
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::timeline::TimelineContext;
 use crate::ui::format::normalize_duration;
+use crate::ui::screen::Screen;
 use crate::ui::unbroken::unbroken;
 
 /// The row below the timeline. Without a selected fault, it has a hint.
@@ -87,34 +88,16 @@ fn numbers(fault: &Fault) -> Vec<(FaultKey, String)> {
 }
 
 #[component]
-pub(super) fn RemoveButton() -> impl IntoView {
-    let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
-    // After an undo, the selected fault may no longer exist.
-    let selected =
-        move || session.selected_fault.get().filter(|id| session.document.read().fault_ids().contains(id));
-    let remove = move |_| {
-        if let Some(id) = untrack(selected) {
-            session.remove_fault(&id);
-            ctx.focus_playhead();
-        }
-    };
-    view! {
-        <button id="remove-fault" type="button" class="chip" title="Remove the selected fault" disabled=move || selected().is_none()
-            on:click=remove>"Remove"</button>
-    }
-}
-
-#[component]
 fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
     let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
-    let noun = title_of(fault);
+    let (noun, is_phone) = (title_of(fault), Screen::from_context().is_phone);
     let title =
         move || noun.get().map(|noun| noun.replacen("the ", "The ", usize::from(noun.starts_with("the "))));
     view! {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
             <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
-            <RemoveButton />
+            <Show when=move || !is_phone.get()><RemoveButton /></Show>
         </div>
     }
 }
