@@ -13,13 +13,22 @@ use crate::ui::palette::Palette;
 
 const PALE: f64 = 0.3;
 
-/// Bands, and the size of their canvas.
+/// Bands, and the area of their canvas. A browser copies a canvas in every frame, so that is no higher than they need.
 #[derive(Default, PartialEq)]
 pub(crate) struct BandPicture {
-    pub(crate) size: (f64, f64),
+    pub(crate) area: Rect,
     pub(crate) bands: Vec<BandLayout>,
     /// Further bands, which stay in the background.
     pub(crate) pale: Vec<BandLayout>,
+}
+
+impl BandPicture {
+    /// Returns the area of a canvas for the bands in these rows of a timeline.
+    pub(super) fn area_for(rows: impl Iterator<Item = Rect>, width: f64) -> Rect {
+        const MARGIN: f64 = 8.0;
+        let all = rows.reduce(|all, row| all.with(&row)).unwrap_or_default();
+        Rect::span(0.0, (all.y - MARGIN).floor().max(0.0), width, (all.bottom() + MARGIN).ceil())
+    }
 }
 
 /// Returns the knob that marks the current value on a track. `place` has the band's area, and the x of the value.
@@ -44,9 +53,10 @@ pub(crate) fn band_canvas(
     let (root, palette) = (NodeRef::<html::Div>::new(), Palette::current());
     let paint_now = move || {
         let (picture, palette) = (picture.read_untracked(), palette.get_untracked());
-        if let Some(context) =
-            root.get_untracked().and_then(|root| cleared_context(&root, "canvas", picture.size))
+        let Rect { y, w, h, .. } = picture.area;
+        if let Some(context) = root.get_untracked().and_then(|root| cleared_context(&root, "canvas", (w, h)))
         {
+            let _ = context.translate(0.0, -y);
             let mut pen = CanvasPen::new(&context, &palette);
             for (bands, alpha) in [(&picture.pale, PALE), (&picture.bands, 1.0)] {
                 pen.set_alpha(alpha);
@@ -60,8 +70,9 @@ pub(crate) fn band_canvas(
         root.track();
     };
     let repaint = paint_on_change(track, paint_now);
+    let top = Memo::new(move |_| px(picture.read().area.y));
     view! {
-        <div class=class node_ref=root aria-hidden="true" data-state=move || found.read().state()>
+        <div class=class node_ref=root style:top=top aria-hidden="true" data-state=move || found.read().state()>
             <canvas on:contextrestored=repaint></canvas>
         </div>
     }

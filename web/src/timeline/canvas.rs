@@ -1,6 +1,6 @@
 //! The timeline's two canvases: one below the playhead, and one above it for marks and text.
 
-use std::cell::Cell;
+use std::cell::RefCell;
 
 use kernel::SimTime;
 use leptos::prelude::*;
@@ -8,12 +8,13 @@ use scenario::Topology;
 use timeline::paint::{self, Accent, Curtain};
 use timeline::{CausalCone, Flight, FlightPath, Layout, MessageArrow, Rect};
 
+use super::layers::{Canvases, Layers};
 use super::{TimelineContext, pinned_store};
 use crate::state::fault_info::fault_named;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
-use crate::ui::canvas::{cleared_context, paint_on_change};
+use crate::ui::canvas::paint_on_change;
 use crate::ui::canvas_pen::CanvasPen;
 use crate::ui::format::fixed_seconds;
 use crate::ui::measure::measure;
@@ -124,7 +125,7 @@ pub(super) fn Picture() -> impl IntoView {
         Some(write) => Shared::new(ctx.live_layout.read().before_arrival(write)),
         None => ctx.live_layout.get(),
     });
-    let is_upper_empty = Cell::new(false);
+    let canvases = RefCell::new(Canvases::default());
     let paint_now = move || {
         let Some(root) = ctx.root.get_untracked() else { return };
         let run = ctx.live_run.get_untracked();
@@ -137,13 +138,8 @@ pub(super) fn Picture() -> impl IntoView {
             (accent.mark, accent.differs) = (None, Vec::new());
         }
         let size = (layout.options.width, layout.height);
-        let Some(picture) = cleared_context(&root, ".picture", size) else { return };
-        // The browser copies each canvas that has changed. So a move paints only one, and the other stays empty.
-        let was_moving = is_upper_empty.replace(is_moving);
-        let upper = if is_moving && was_moving { None } else { cleared_context(&root, ".words", size) };
-        let words = match upper {
-            Some(upper) if !is_moving => upper,
-            Some(_) | None => picture.clone(),
+        let Some(Layers { picture, words }) = canvases.borrow_mut().cleared(&root, size, is_moving) else {
+            return;
         };
         measure("paint", || {
             let (spot, label, flight, accent) =

@@ -26,8 +26,8 @@ pub(super) fn DropTarget() -> impl IntoView {
         }
         let (layout, found) = (ctx.live_layout.get(), ctx.drop_bands.read());
         let x = |start| layout.scale.x(SimTime::ZERO + start);
-        let mut picture =
-            BandPicture { size: (layout.options.width, layout.height), ..BandPicture::default() };
+        let area = BandPicture::area_for((0..found.all.len()).filter_map(area_of), layout.options.width);
+        let mut picture = BandPicture { area, ..BandPicture::default() };
         for (lane, band) in found.all.iter().enumerate() {
             let Some(area) = area_of(lane) else { continue };
             if session.aim().is_none_or(|aim| aim.lane == lane) {

@@ -10,6 +10,7 @@ mod drop;
 mod faults;
 mod glide;
 mod highlight;
+mod layers;
 mod layouts;
 mod left_out;
 mod lesson_subject;

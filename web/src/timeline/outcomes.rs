@@ -51,7 +51,7 @@ pub(super) fn OutcomeBand() -> impl IntoView {
         let (layout, found) = (ctx.live_layout.get(), found.read());
         let placed = |band| layout.band(band, row, &|value| axis.x(value, layout.scale));
         BandPicture {
-            size: (layout.options.width, layout.height),
+            area: BandPicture::area_for([row].into_iter(), layout.options.width),
             bands: found.all.iter().map(placed).collect(),
             pale: Vec::new(),
         }

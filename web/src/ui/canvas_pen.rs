@@ -12,16 +12,26 @@ pub(crate) struct CanvasPen<'a> {
     palette: &'a Palette,
     /// Current font: size and bold.
     font: Option<(f64, bool)>,
+    /// The context's fill colour and alignment, if this pen has set them. Each string that goes to the browser takes time.
+    fill: Option<Tint>,
+    align: Option<Align>,
+    is_dashed: bool,
 }
 
 impl<'a> CanvasPen<'a> {
     pub(crate) fn new(context: &'a CanvasRenderingContext2d, palette: &'a Palette) -> Self {
         context.set_text_baseline("middle");
-        Self { context, palette, font: None }
+        Self { context, palette, font: None, fill: None, align: None, is_dashed: false }
     }
 
-    fn fill_path(&self, tint: Tint) {
-        self.context.set_fill_style_str(self.palette.of_tint(tint));
+    fn set_fill(&mut self, tint: Tint) {
+        if self.fill.replace(tint) != Some(tint) {
+            self.context.set_fill_style_str(self.palette.of_tint(tint));
+        }
+    }
+
+    fn fill_path(&mut self, tint: Tint) {
+        self.set_fill(tint);
         self.context.fill();
     }
 
@@ -70,6 +80,7 @@ impl Pen for CanvasPen<'_> {
     }
 
     fn set_dashes(&mut self, pattern: Option<(f64, f64)>) {
+        self.is_dashed = pattern.is_some();
         let pattern = match pattern {
             Some((on, off)) => js_sys::Array::of2(&on.into(), &off.into()),
             None => js_sys::Array::new(),
@@ -78,7 +89,7 @@ impl Pen for CanvasPen<'_> {
     }
 
     fn fill(&mut self, rect: &Rect, tint: Tint) {
-        self.context.set_fill_style_str(self.palette.of_tint(tint));
+        self.set_fill(tint);
         self.context.fill_rect(rect.x, rect.y, rect.w, rect.h);
     }
 
@@ -103,6 +114,12 @@ impl Pen for CanvasPen<'_> {
     }
 
     fn line(&mut self, points: &[Point], width: f64, tint: Tint) {
+        // A browser fills a rectangle many times faster than it strokes a path.
+        if let ([from, to], false) = (points, self.is_dashed)
+            && let Some(area) = area_of_upright(*from, *to, width)
+        {
+            return self.fill(&area, tint);
+        }
         self.through(points);
         self.stroke_path(width, tint);
     }
@@ -149,18 +166,26 @@ impl Pen for CanvasPen<'_> {
             c.set_font(&format!("{weight} {}.{}px {}", tenths / 10, tenths % 10, self.palette.font));
             self.font = Some((text.size, text.bold));
         }
-        c.set_text_align(match text.align {
-            Align::Left => "left",
-            Align::Middle => "center",
-            Align::Right => "right",
-        });
+        if self.align.replace(text.align) != Some(text.align) {
+            c.set_text_align(match text.align {
+                Align::Left => "left",
+                Align::Middle => "center",
+                Align::Right => "right",
+            });
+        }
         if let Some(halo) = text.halo {
             c.set_line_width(3.5);
             c.set_line_join("round");
             c.set_stroke_style_str(self.palette.of_tint(halo));
             let _ = c.stroke_text(text.text, text.at.x, text.at.y);
         }
-        c.set_fill_style_str(self.palette.of_tint(text.tint));
+        self.set_fill(text.tint);
         let _ = c.fill_text(text.text, text.at.x, text.at.y);
     }
+}
+
+/// Returns the area that a line covers, if it is vertical.
+fn area_of_upright(from: Point, to: Point, width: f64) -> Option<Rect> {
+    let area = Rect::span(from.x, from.y.min(to.y), from.x, from.y.max(to.y));
+    (from.x == to.x).then(|| area.grown(width / 2.0, 0.0))
 }

@@ -38,7 +38,7 @@ pub(crate) fn AttackBands() -> impl IntoView {
             let row = Rect::span(scale.left(), 0.0, scale.right(), TRACK_BOTTOM);
             let placed = |band| BandLayout::without_words(band, row, &|start| scale.x(SimTime::ZERO + start));
             BandPicture {
-                size: (width, CANVAS),
+                area: Rect { x: 0.0, y: 0.0, w: width, h: CANVAS },
                 bands: Vec::from_iter(found.read().all.get(nth).map(placed)),
                 pale: Vec::new(),
             }
