@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use leptos::{ev, html};
-use timeline::schedule::Schedule;
 
 use crate::browser::{address, keys, start, storage, transfer};
 use crate::panels::chapter_bar::ChapterBar;
@@ -22,7 +21,7 @@ use crate::panels::side_panel::SidePanel;
 use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
 use crate::panels::verdict::{Verdict, VerdictButtons};
 use crate::state::break_it::Breaker;
-use crate::state::chapters::Chapters;
+use crate::state::chapters::{self, Chapters};
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
@@ -72,7 +71,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(Typing::default());
     provide_context(Screen::new());
     let (playback, compare, tabs) =
-        (Playback::new(session, Schedule::with_failovers), Compare::new(session), OpenTab::new());
+        (Playback::new(session, chapters::schedule), Compare::new(session), OpenTab::new());
     let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);
     provide_context(compare);
@@ -160,7 +159,9 @@ fn Page(room: Room) -> impl IntoView {
             <Verdict revise is_guided open_other_faults=move || tabs.show(Tab::OtherFaults)>
                 <VerdictButtons />
                 <AttackButtons />
-                <Show when=move || !playground.is_open.get()><FenceSwitch /></Show>
+                <Show when=move || !playground.is_open.get() || playground.offers_fence()>
+                    <FenceSwitch raises_first=playground.is_open />
+                </Show>
             </Verdict>
             <CellRun />
             <CardsBelowVerdict />

@@ -6,18 +6,22 @@
 //! A move only simulates a changed copy of the document. The page follows when the hand rests, and the history gets its one
 //! step at the commit. So a cancel has nothing to take back but the shown document.
 
+mod chapter;
 mod evaluate;
 mod hand;
 mod lanes;
 mod new_fault;
+mod replace;
 mod room;
 mod step;
 mod valid_document;
 
+pub use chapter::{Lost, MadeMove, is_shown_by, next_move, variant_of};
 pub use evaluate::{Evaluated, Simulate};
 pub use hand::{Grip, Hand};
 pub use lanes::{Lane, LaneChange};
 pub use new_fault::{Aim, NewFault};
+pub use replace::{bring_back, replaced_fault, without_only_fault};
 pub use room::with_room_for_fault;
 pub use step::{Editor, Effect, Input, Move};
 pub use valid_document::ValidDocument;

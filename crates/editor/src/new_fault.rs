@@ -13,8 +13,10 @@ use crate::valid_document::ValidDocument;
 #[non_exhaustive]
 pub struct NewFault {
     pub fault: PickedFault,
-    /// The [rewound](ValidDocument::rewound) revision that gets the fault.
-    pub base: ValidDocument,
+    /// The revision that gets the fault. The sizes follow from its run.
+    pub target: ValidDocument,
+    /// The same, [rewound](ValidDocument::rewound).
+    base: ValidDocument,
     /// The fault for each lane that can take it, from top to bottom. There is at least one.
     pub lanes: Vec<DropLane>,
     /// True if the runs take too long to follow the hand.
@@ -30,12 +32,17 @@ pub struct Aim {
 }
 
 impl NewFault {
-    /// Sizes a fault for each of these lanes. `run` is the run of the `open` document.
+    /// Sizes a fault for each of these lanes. `run` is the run of the `target`.
     ///
     /// # Errors
     /// A sentence that says why none of them can take it.
-    pub fn new(open: &ValidDocument, run: &Run, fault: PickedFault, lanes: &[Lane]) -> Result<Self, String> {
-        let base = open.rewound().map_err(|problems| problems.to_string())?;
+    pub fn new(
+        target: &ValidDocument,
+        run: &Run,
+        fault: PickedFault,
+        lanes: &[Lane],
+    ) -> Result<Self, String> {
+        let base = target.rewound().map_err(|problems| problems.to_string())?;
         let lanes = if fault.is_failover() { &[Lane::LockService] } else { lanes };
         let (mut sized, mut refusal) = (Vec::new(), String::new());
         for lane in lanes {
@@ -47,7 +54,7 @@ impl NewFault {
         if sized.is_empty() {
             return Err(refusal);
         }
-        Ok(Self { fault, base, lanes: sized, is_slow: run.inputs_taken > INPUTS_MAX })
+        Ok(Self { fault, target: target.clone(), base, lanes: sized, is_slow: run.inputs_taken > INPUTS_MAX })
     }
 
     pub fn at(&self, aim: Aim) -> &FaultDrop {

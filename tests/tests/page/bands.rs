@@ -1,7 +1,7 @@
 //! The bands of a fault that is picked up, and those of the attacks on a repair.
 
 use fantoccini::key::Key;
-use scenario::CHAPTERS;
+use scenario::PAGE_CHAPTERS;
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
@@ -134,7 +134,7 @@ fn the_bands_are_measured() {
         }).observe(bands, { attributes: true });
         document.querySelector(`[data-add='${fault}']`).click()";
     on_page("bands-measured", async |page| {
-        for story in CHAPTERS.iter().map(|chapter| chapter.story).chain(["playground"]) {
+        for story in PAGE_CHAPTERS.iter().map(|chapter| chapter.story).chain(["playground"]) {
             for fault in ["pause", "clock-skew", "failover"] {
                 page.open(&format!("#v=1&story={story}")).await;
                 let times = page.client.execute_async(TIMES, vec![fault.into()]).await.unwrap();

@@ -1,7 +1,7 @@
 //! The chapters: their row in the header, their bar, and their variants in Why.
 
 use fencepost_tests::{case, played};
-use scenario::CHAPTERS;
+use scenario::PAGE_CHAPTERS;
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
@@ -36,7 +36,7 @@ async fn tap(page: &Page, pointer: Pointer, css: &str) {
 
 /// The actions include one for each playback, to skip it.
 #[test]
-fn the_bar_leads_through_all_chapters_and_their_goals_in_23_actions() {
+fn the_bar_leads_through_all_chapters_and_their_goals_in_24_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("chapters", Site::of(dist()), async move |page| {
             page.open("").await;
@@ -54,7 +54,7 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_23_actions() {
                 assert_eq!(places().await, first_places, "{}", page.text("#chapter").await);
                 tap(&page, pointer, &format!("#{id}")).await;
             };
-            for (place, chapter) in CHAPTERS.iter().enumerate() {
+            for (place, chapter) in PAGE_CHAPTERS.iter().enumerate() {
                 if place > 0 {
                     take("show-result").await;
                     actions += 1;
@@ -81,7 +81,7 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_23_actions() {
                 }
             }
             is_at_goal(&page, "repair").await;
-            assert!(actions <= 23, "{actions}");
+            assert!(actions <= 24, "{actions}");
             page.visit("").await;
             assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4"]);
         });
@@ -105,25 +105,81 @@ fn a_chapter_plays_once_and_not_with_reduced_motion() {
 
 #[test]
 fn a_move_keeps_an_edit_and_can_be_undone() {
-    on_link("chapters-edit", "#v=1&story=clock-skew", async |page| {
-        let edits = [("fault.jump.at", "9s")];
+    on_link("chapters-edit", "#v=1&story=early-expiry", async |page| {
+        let edits = [("fault.jump.at", "11s")];
         page.select("jump").await;
-        page.fill("#selected [data-field='jump.at']", "9s").await;
+        page.fill("#selected [data-field='jump.at']", "11s").await;
+        page.shows_run_of("early-expiry", None, &edits).await;
+        for variant in ["fenced", "etcd"] {
+            page.click("#next-move").await;
+            page.shows_run_of("early-expiry", Some(variant), &edits).await;
+        }
+        page.click("#undo").await;
+        page.shows_run_of("early-expiry", Some("fenced"), &edits).await;
+    });
+}
+
+#[test]
+fn a_move_restores_the_fault_that_was_dragged_away() {
+    on_link("chapters-restore", "#v=1&story=early-expiry", async |page| {
+        let edits = [("fault.jump.at", "19s")];
+        page.select("jump").await;
+        page.fill("#selected [data-field='jump.at']", "19s").await;
         page.element("#chapter-return:not([hidden])").await;
         assert_eq!(page.text(".takeaway").await, "");
         assert_eq!(findings(&page).await, [""; 0]);
-        for variant in ["fenced", "etcd"] {
-            page.click("#next-move").await;
-            page.shows_run_of("clock-skew", Some(variant), &edits).await;
-        }
-        page.click("#undo").await;
-        page.shows_run_of("clock-skew", Some("fenced"), &edits).await;
         let saved = page.strings(SAVED, vec![]).await;
         page.click("#chapter-return").await;
-        shows(&page, "clock-skew", Some("fenced")).await;
+        shows(&page, "early-expiry", None).await;
         assert_eq!((saved.len(), page.strings(SAVED, vec![]).await), (1, saved));
         page.click("#undo").await;
-        page.shows_run_of("clock-skew", Some("fenced"), &edits).await;
+        page.click("#next-move").await;
+        shows(&page, "early-expiry", Some("fenced")).await;
+        page.click("#undo").await;
+        page.shows_run_of("early-expiry", None, &edits).await;
+    });
+}
+
+#[test]
+fn a_dropped_fault_replaces_the_own_one_until_both_are_kept() {
+    on_link("chapters-replace", "#v=1&story=lost-token", async |page| {
+        let has_faults = async |ids: &[&str]| {
+            let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+            page.wait_for("the faults", &ids, async || page.attrs("[data-fault]", "data-fault").await).await;
+        };
+        let hold_pause = async |lane: &str| {
+            page.comes_to_rest().await;
+            let (stage, lane) = (page.seen(".stage").await, page.seen(lane).await);
+            let from = page.pick_up(Pointer::Mouse, page.seen("[data-add='pause']").await.middle()).await;
+            page.move_pointer(Pointer::Mouse, from, (stage.x + stage.w * 0.4, lane.middle().1), 4).await;
+        };
+        hold_pause(".caption:nth-last-child(3)").await;
+        page.element(".fault.replaced").await;
+        page.element("#verdict.good").await;
+        page.release(Pointer::Mouse).await;
+        has_faults(&["a-pause"]).await;
+        assert_eq!(findings(&page).await, [""; 0]);
+        page.click("#keep-both").await;
+        has_faults(&["failover", "a-pause"]).await;
+        hold_pause(".caption:nth-last-child(2)").await;
+        page.release(Pointer::Mouse).await;
+        has_faults(&["failover", "a-pause", "b-pause"]).await;
+    });
+}
+
+#[test]
+fn the_fence_can_be_turned_against_a_won_attack() {
+    on_link("chapters-own-attack", "#v=1&story=playground", async |page| {
+        for ((goal, fault, lane), banner) in ATTACKS.into_iter().zip(["good", "good", "bad"]) {
+            is_at_goal(&page, goal).await;
+            assert_eq!(page.texts("#fence-switch").await, [""; 0]);
+            drop_fault(&page, Pointer::Mouse, fault, lane).await;
+            page.click("#fence-switch").await;
+            page.element("#fence-switch[aria-checked='true']").await;
+            page.element(&format!("#verdict.{banner}")).await;
+            page.element("#playground-done").await;
+            page.click("#playground-on").await;
+        }
     });
 }
 
@@ -139,7 +195,7 @@ fn the_answer_stays_while_a_drag_keeps_the_kind_of_result() {
         page.move_pointer(Pointer::Mouse, from, early, 4).await;
         page.says_part("6 customers").await;
         assert_ne!(page.text(".receipts").await, receipts);
-        assert_eq!(page.text("#chapter-answer").await, CHAPTERS[0].answer);
+        assert_eq!(page.text("#chapter-answer").await, PAGE_CHAPTERS[0].answer);
         page.move_pointer(Pointer::Mouse, early, late, 4).await;
         page.release(Pointer::Mouse).await;
         page.element("#chapter-return:not([hidden])").await;

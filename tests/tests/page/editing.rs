@@ -256,8 +256,8 @@ async fn tune_changes_durations(page: &Page) {
 
     let track = page.seen("[data-slider='lock.ttl']").await.middle();
     page.press(Pointer::Mouse, track).await;
-    // To the right, the end of the lease, and with it the knob, would leave the view.
-    page.move_pointer(Pointer::Mouse, track, (track.0 - 20.0, track.1), 5).await;
+    // The end of the lease leaves the view, and the knob waits at the edge.
+    page.move_pointer(Pointer::Mouse, track, (track.0 + 40.0, track.1), 5).await;
     page.shows_track(true).await;
     page.release(Pointer::Mouse).await;
     assert_ne!(now().await, "19s");

@@ -63,7 +63,7 @@ fn a_link_that_was_cut_off_says_so() {
         let cut = &link[..link.find("%5B%5Bfault").unwrap()];
         page.open(&format!("#{cut}")).await;
         assert!(page.text("#refusal span").await.contains("incomplete"));
-        assert_eq!(page.value("#story").await, scenario::CHAPTERS[0].story);
+        assert_eq!(page.value("#story").await, scenario::PAGE_CHAPTERS[0].story);
         assert_eq!(fragment(&page).await, cut, "the user can still repair the address");
     });
 }
@@ -111,7 +111,7 @@ fn back_returns_to_the_page_without_a_link() {
         page.run("location.hash = 'v=1&story=redis'", vec![]).await;
         page.shows_run_of("redis", None, &[]).await;
         page.client.back().await.unwrap();
-        page.shows_run_of(scenario::CHAPTERS[0].story, None, &[]).await;
+        page.shows_run_of(scenario::PAGE_CHAPTERS[0].story, None, &[]).await;
     });
 }
 

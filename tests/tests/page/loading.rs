@@ -170,7 +170,7 @@ fn a_link_to_a_chapter_has_a_preview() {
         let is_blocked = site.policy == Some(NO_PROGRAM);
         let looks = Rc::clone(&looks);
         in_browser("chapter-preview", site, async move |page| {
-            for chapter in scenario::CHAPTERS {
+            for chapter in scenario::PAGE_CHAPTERS {
                 page.client.goto("about:blank").await.expect("about:blank loads");
                 let link = format!("{}#v=1&story={}&at=2s&tab=steps", page.address, chapter.story);
                 page.client.goto(&link).await.expect("the page is served");

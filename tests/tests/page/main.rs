@@ -52,6 +52,7 @@ mod focus;
 mod frames;
 mod gallery;
 mod gestures;
+mod hand;
 mod history;
 mod idle;
 mod importing;

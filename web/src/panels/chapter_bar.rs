@@ -3,7 +3,7 @@
 use explore::PlaygroundGoal;
 use leptos::prelude::*;
 
-use crate::state::chapters::{Chapters, Stage};
+use crate::state::chapters::{Chapters, Stage, goal_of};
 use crate::state::playback::Playback;
 use crate::ui::focus::focus;
 use crate::ui::terms::WithTerms;
@@ -19,13 +19,21 @@ pub(crate) fn ChapterBar() -> impl IntoView {
     let (chapters, playback) = (Chapters::from_context(), Playback::from_context());
     let (stage, is_playing) = (chapters.stage, playback.is_running);
     let question = move || stage.get().map_or("", |stage| stage.chapter.question);
+    let offers_both = move || !is_playing.get() && chapters.has_replaced_fault();
+    let change = move || {
+        if offers_both() { "Your fault has replaced the old one." } else { "You have changed this run." }
+    };
     let answer = Memo::new(move |_| match stage.get() {
-        Some(stage) if !is_playing.get() => stage.answer.unwrap_or("You have changed this run.").to_owned(),
+        Some(stage) if !is_playing.get() => stage.answer.unwrap_or_else(change).to_owned(),
         Some(_) | None => String::new(),
     });
     let is_changed = move || !is_playing.get() && stage.get().is_some_and(|stage| stage.answer.is_none());
     let go_back = move |_| {
         chapters.return_to_written();
+        focus_bar();
+    };
+    let keep_both = move |_| {
+        chapters.keep_both();
         focus_bar();
     };
     // One button has all actions, and so keeps the focus.
@@ -36,10 +44,12 @@ pub(crate) fn ChapterBar() -> impl IntoView {
             "Show result"
         } else if let Some(next) = next() {
             next.button
-        } else if chapters.place.get().is_some_and(|place| PlaygroundGoal::ALL[place].is_repair()) {
-            "Your turn: repair a system"
         } else {
-            "Your turn: get a customer charged twice"
+            match chapters.chapter().and_then(goal_of) {
+                Some(goal) if PlaygroundGoal::ALL[goal].is_repair() => "Your turn: repair a system",
+                Some(_) => "Your turn: get a customer charged twice",
+                None => "Next chapter",
+            }
         }
     };
     let press = move |_| {
@@ -58,6 +68,8 @@ pub(crate) fn ChapterBar() -> impl IntoView {
             <p class="bar-text" tabindex="-1" aria-live="polite">
                 <b>{question}</b>" "
                 <span id="chapter-answer"><WithTerms text=answer before=String::new() /></span>" "
+                <button id="keep-both" type="button" class="link" hidden=move || !offers_both()
+                    title="Bring back the fault that yours has replaced" on:click=keep_both>"Keep both"</button>" "
                 <button id="chapter-return" type="button" class="link" hidden=move || !is_changed()
                     on:click=go_back>"Return to the chapter as written"</button>
                 {move || sequel().map(|sequel| view! {

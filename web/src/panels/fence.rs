@@ -1,6 +1,7 @@
 //! Switch for the fence (token check) of the first store that supports one.
 
 use document::model::StoreKind;
+use explore::PlaygroundGoal;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
@@ -11,7 +12,11 @@ use crate::ui::terms::definition;
 
 /// The switch. Hidden if no store has a fence that can be switched.
 #[component]
-pub(crate) fn FenceSwitch() -> impl IntoView {
+pub(crate) fn FenceSwitch(
+    /// True in the playground, whose workers must also learn to raise the fence.
+    #[prop(optional, into)]
+    raises_first: Signal<bool>,
+) -> impl IntoView {
     let (session, playback) = (Session::from_context(), Playback::from_context());
     let switch = Memo::new(move |_| {
         session.kinds.depend();
@@ -23,10 +28,14 @@ pub(crate) fn FenceSwitch() -> impl IntoView {
     };
     let lacks_tokens = Memo::new(move |_| session.run.read().facts.lacks_tokens());
     let turn = move |_: MouseEvent| {
-        if let Some(switch) = switch.get_untracked() {
+        let Some(switch) = switch.get_untracked() else { return };
+        if raises_first.get_untracked() {
+            let turns_on = !untrack(is_on);
+            session.commit_change(&|document| PlaygroundGoal::switch_fence(document, turns_on));
+        } else {
             session.switch(&switch.path, &switch.value);
-            playback.replay_write();
         }
+        playback.replay_write();
     };
     let label = move || if is_on() { "Fence on" } else { "Fence off" };
     view! {

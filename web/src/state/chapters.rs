@@ -1,23 +1,45 @@
-//! The way through the chapters to the playground: the open place, its answer and its next move. Each chapter leads to
-//! the playground's goal with the same index.
+//! The way through the chapters to the playground: the open place, its answer and its next move. A chapter leads to
+//! the goal that it names.
 
 use document::Document;
 use document::model::StoreKind;
+use editor::{Lost, MadeMove, bring_back, is_shown_by, next_move, replaced_fault, variant_of};
 use explore::PlaygroundGoal;
+use kernel::SimTime;
 use leptos::prelude::*;
-use scenario::{CHAPTERS, Chapter, ChapterMove, ChapterSequel, Variant};
+use scenario::{Chapter, ChapterMove, ChapterSequel, PAGE_CHAPTERS, Run, Variant};
+use timeline::schedule::Schedule;
 
 use crate::state::lesson::{Lesson, Playground};
 use crate::state::playback::Playback;
-use crate::state::session::{Choice, Session, awaits_test};
+use crate::state::session::{Choice, Session, ValidDocument, awaits_test};
+use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::prefers_reduced_motion;
 
 /// Index of the playground, which follows the chapters.
-pub(crate) const LAST_PLACE: usize = CHAPTERS.len();
+pub(crate) const LAST_PLACE: usize = PAGE_CHAPTERS.len();
 
 /// Returns the name of a chapter or of the playground.
 pub(crate) fn label_of(place: usize) -> &'static str {
-    CHAPTERS.get(place).map_or("Playground", |chapter| chapter.label)
+    PAGE_CHAPTERS.get(place).map_or("Playground", |chapter| chapter.label)
+}
+
+/// Returns the index of the playground's goal to which a chapter leads.
+pub(crate) fn goal_of(chapter: &Chapter) -> Option<usize> {
+    PlaygroundGoal::index_of(chapter.goal?)
+}
+
+/// Returns the schedule of the page's playback. A chapter as it is written has its own narration.
+pub(crate) fn schedule(run: &Run, from: SimTime, until: SimTime) -> Schedule {
+    let is_played = |chapter: &&Chapter| {
+        let written = scenario::story(chapter.story).and_then(|story| Document::parse_built_in(story.text));
+        written.is_some_and(|written| written.scenario().is_ok_and(|written| written == run.scenario))
+    };
+    match PAGE_CHAPTERS.iter().filter(|chapter| !chapter.narration.is_empty()).find(is_played) {
+        Some(chapter) => Schedule::narrated(run, from, until, chapter.narration),
+        None => Schedule::with_failovers(run, from, until),
+    }
 }
 
 /// The user's position in the open chapter. It follows from the document, so undo and links need nothing else.
@@ -44,7 +66,7 @@ pub(crate) struct Chapters {
     pub(crate) is_guiding: Memo<bool>,
     /// `None` unless a chapter is guiding.
     pub(crate) stage: Memo<Option<Stage>>,
-    has_played: StoredValue<[bool; CHAPTERS.len()]>,
+    has_played: StoredValue<[bool; PAGE_CHAPTERS.len()]>,
     /// True from the opening of a chapter until its playback is requested.
     is_about_to_play: RwSignal<bool>,
 }
@@ -65,13 +87,18 @@ impl Chapters {
             if lesson.is_open.get() {
                 return None;
             }
-            stage(session, CHAPTERS.get(place.get()?)?, &variants.read())
+            stage(session, PAGE_CHAPTERS.get(place.get()?)?, &variants.read())
         });
         let is_guiding = Memo::new(move |_| stage.get().is_some());
         Effect::new(move || {
-            if let (Some(Stage { next: None, .. }), Some(place)) = (stage.get(), place.get()) {
-                lesson.mark_chapter_as_seen(place);
+            if let Some(Stage { chapter, next: None, .. }) = stage.get() {
+                lesson.mark_chapter_as_seen(chapter);
             }
+        });
+        Effect::new(move || {
+            session
+                .replaces_fault
+                .set_if_changed(stage.get().is_some_and(|stage| stage.chapter.replaces_fault));
         });
         let is_about_to_play = RwSignal::new(false);
         // A new document or new steps end a playback, so it begins after both.
@@ -101,14 +128,14 @@ impl Chapters {
     }
 
     pub(crate) fn chapter(self) -> Option<&'static Chapter> {
-        CHAPTERS.get(self.place.get()?)
+        PAGE_CHAPTERS.get(self.place.get()?)
     }
 
     /// Opens the playground, or a chapter as it is written. A chapter plays the first time.
     pub(crate) fn open(self, place: usize) {
         self.lesson.open(false);
         self.playback.stop();
-        let Some(chapter) = CHAPTERS.get(place) else { return self.playground.open() };
+        let Some(chapter) = PAGE_CHAPTERS.get(place) else { return self.playground.open() };
         self.session.choose(&Choice { story: chapter.story.to_owned(), variant: None });
         let has_played = std::mem::replace(&mut self.has_played.write_value()[place], true);
         self.is_about_to_play.set(!has_played && !prefers_reduced_motion());
@@ -119,47 +146,76 @@ impl Chapters {
         self.session.choose(&Choice { story: sequel.story.to_owned(), variant: None });
     }
 
-    /// Makes the move that the bar offers. That of the fence brings back no fault that the open variant lacks.
+    /// Makes the move that the bar offers, as one undo step. It takes back the edits that would hide its point.
     pub(crate) fn make_next_move(self, next: &ChapterMove) {
-        match self.session.document.get_untracked().document.fence_switch() {
-            Some(fence) if next.is_fence() => {
-                self.session.switch(&fence.path, &fence.value);
-                self.playback.replay_write();
-            }
-            _ => self.make_move(Some(next.variant)),
+        self.session.let_go();
+        let (open, run) = (self.session.document.get_untracked(), self.session.run.get_untracked());
+        let variants = self.variants.get_untracked();
+        let target = variants.iter().find(|each| each.name.as_deref() == Some(next.variant));
+        if let Some(MadeMove { document, lost, .. }) =
+            target.and_then(|target| next_move(&variants, &open, &run, target))
+        {
+            self.open_move(document, &lost);
         }
     }
 
     /// Gives the document the settings of a variant, as one undo step. The user's own edits stay.
     pub(crate) fn make_move(self, variant: Option<&str>) {
-        let (session, variants) = (self.session, self.variants.get_untracked());
-        let open = session.document.get_untracked();
+        self.session.let_go();
+        let (open, variants) = (self.session.document.get_untracked(), self.variants.get_untracked());
         let target = variants.iter().find(|each| each.name.as_deref() == variant);
         let (Some(current), Some(target)) = (Variant::nearest(&variants, &open.document), target) else {
             return;
         };
         let moved = current.move_to(target, &open.document);
-        let replace = |document: &mut Document| {
-            document.clone_from(&moved.document);
-            Ok(())
-        };
-        if moved.document == open.document || !session.commit_change(&replace) {
-            return;
+        if moved.document != open.document
+            && let Ok(document) = open.followed_by(moved.document)
+        {
+            self.open_move(document.with_result(), &Lost::Values(moved.replaced));
         }
+    }
+
+    fn open_move(self, moved: ValidDocument, lost: &Lost) {
+        let (session, open) = (self.session, self.session.document.get_untracked());
+        // The fence changes only the outcome, which is easier to see in a picture that holds still.
+        let has_other_events =
+            moved.scenario.lock != open.scenario.lock || moved.scenario.fault != open.scenario.fault;
+        session.commit_valid(Shared::new(moved));
         // The bar says what the move has changed.
         session.before_edit.set(None);
-        if !moved.replaced.is_empty() {
-            let paths = moved.replaced.join(", ");
-            session
-                .notice
-                .set(Some(format!("This move replaces your change of {paths}. Undo brings it back.")));
+        let notice = match lost {
+            Lost::Values(paths) if paths.is_empty() => None,
+            Lost::Values(paths) => {
+                Some(format!("This move replaces your change of {}. Undo brings it back.", paths.join(", ")))
+            }
+            Lost::Faults => {
+                Some("This move needs the chapter's own fault. Undo brings yours back.".to_owned())
+            }
+            Lost::All => Some(
+                "This move needs the chapter as it is written. Undo brings your changes back.".to_owned(),
+            ),
+        };
+        if notice.is_some() {
+            session.notice.set(notice);
         }
-        // The fence changes only the outcome, which is easier to see in a picture that holds still.
-        let now = session.document.get_untracked();
-        if now.scenario.lock != open.scenario.lock || now.scenario.fault != open.scenario.fault {
+        if has_other_events {
             session.fit();
         }
         self.playback.replay_write();
+    }
+
+    /// Returns true if the user's fault has replaced another one.
+    pub(crate) fn has_replaced_fault(self) -> bool {
+        self.session.replaces_fault.get() && replaced_fault(&self.session.document.read()).is_some()
+    }
+
+    /// Brings that fault back, as one undo step.
+    pub(crate) fn keep_both(self) {
+        let open = self.session.document.get_untracked();
+        let mut both = open.document.clone();
+        if replaced_fault(&open).is_some_and(|replaced| bring_back(&mut both, replaced).is_ok()) {
+            self.session.commit_with_result(&both);
+        }
     }
 
     /// Shows the current move without the user's edits. They stay in the list of scenarios, and one undo step away.
@@ -172,26 +228,30 @@ impl Chapters {
         }
     }
 
-    /// Opens the goal of the open chapter.
+    /// Opens the goal of the open chapter. One without a goal leads to the next chapter.
     pub(crate) fn open_goal(self) {
         let Some(place) = self.place.get_untracked() else { return };
-        self.lesson.set_leading_chapter(Some(place));
-        self.playground.open_at(place);
+        let chapter = PAGE_CHAPTERS.get(place);
+        let Some(goal) = chapter.and_then(goal_of) else { return self.open(place + 1) };
+        self.lesson.set_leading_chapter(chapter);
+        self.playground.open_at(goal);
     }
 
     /// Returns the chapter that follows the playground's current goal, if the user came from the one before it.
     pub(crate) fn after_goal(self) -> Option<usize> {
-        let goal = self.playground.place.get();
-        (self.lesson.leading_chapter() == Some(goal) && goal + 1 < LAST_PLACE).then_some(goal + 1)
+        let leading = self.lesson.leading_chapter()?;
+        let is_at_its_goal = goal_of(&PAGE_CHAPTERS[leading]) == Some(self.playground.place.get());
+        (is_at_its_goal && leading + 1 < LAST_PLACE).then_some(leading + 1)
     }
 
     /// Returns true if the user has made a chapter's last move and done its damage, or has reached all goals of the playground.
     pub(crate) fn is_done(self, place: usize) -> bool {
         let was_reached = |goal| self.playground.was_reached(goal);
-        if place == LAST_PLACE {
+        let Some(chapter) = PAGE_CHAPTERS.get(place) else {
             return (0..PlaygroundGoal::ALL.len()).all(was_reached);
-        }
-        self.lesson.has_seen_chapter(place) && (PlaygroundGoal::ALL[place].is_repair() || was_reached(place))
+        };
+        let attack = goal_of(chapter).filter(|goal| !PlaygroundGoal::ALL[*goal].is_repair());
+        self.lesson.has_seen_chapter(chapter) && attack.is_none_or(was_reached)
     }
 
     /// Continues the first chapter, which `index.html` has played since this time, in milliseconds.
@@ -205,11 +265,10 @@ impl Chapters {
 
 fn stage(session: Session, chapter: &'static Chapter, variants: &[Variant]) -> Option<Stage> {
     let open = session.document.get();
-    let variant = Variant::nearest(variants, &open.document)?;
-    let name = variant.name.as_deref();
     let run = session.run.get();
-    let is_confirmed = session.progress.read().is_none()
-        && (variant.is_confirmed_by(&run) || variant.has_result_like(&open.document, &run));
+    let variant = variant_of(variants, &open, &run)?;
+    let name = variant.name.as_deref();
+    let is_confirmed = session.progress.read().is_none() && is_shown_by(variant, &open, &run);
     // The expectations of a variant without faults say nothing about the question.
     let answer =
         if variant.has_faults() { chapter.answer_of(name) } else { "Drag a fault onto a lane to find out." };

@@ -1,6 +1,7 @@
 //! A slider over each fault's block, for keyboards and assistive technology. A touch on the slider
 //! drags the fault instead of scrolling the page.
 
+use document::model::Fault;
 use editor::{Lane, LaneChange, Move};
 use kernel::{SimTime, Span};
 use leptos::ev::KeyboardEvent;
@@ -52,6 +53,10 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
         let is_shown = outcomes.found.read().named(&start_of(&name.read_value())).is_some();
         (main && is_shown).then_some(DESCRIPTION)
     };
+    let is_replaced = move || {
+        let is_off = |fault: &Fault| fault.id() == *name.read_value() && !fault.enabled();
+        main && session.new_fault().is_some_and(|new| new.target.scenario.fault.iter().any(is_off))
+    };
     let fault_drag = move |part: BlockPart| FaultDrag::of(&ctx.run.read(), id()?, part);
     let skew_drag = move || SkewDrag::of(&ctx.run.read(), id()?);
     let edits = move |event: &KeyboardEvent, is_plain: bool| match (event.key().as_str(), skew_drag()) {
@@ -95,7 +100,7 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
         event.stop_propagation();
     };
     view! {
-        <div class="fault" class:skew=move || skew_drag().is_some() role="slider" tabindex="0"
+        <div class="fault" class:skew=move || skew_drag().is_some() class:replaced=is_replaced role="slider" tabindex="0"
             data-fault=name.get_value()
             aria-label=of(|info| info.text.clone())
             aria-valuemin="0"

@@ -27,11 +27,11 @@ pub(super) fn band_task(session: Session, new_fault: &NewFault, scale: Scale) ->
     let question = BandQuestion::Drops(Drops {
         fault: number_of(new_fault.fault)?,
         lanes: new_fault.lanes.iter().map(|lane| lane.process().map(|process| process.0)).collect(),
-        written_duration: new_fault.base.written_duration().to_owned(),
+        written_duration: new_fault.target.written_duration().to_owned(),
         from_us: scale.from().as_micros(),
         to_us: scale.to().as_micros(),
     });
-    Some(BandTask { document: session.document.read_untracked().document.to_toml(), question })
+    Some(BandTask { document: new_fault.target.document.to_toml(), question })
 }
 
 impl TimelineContext {
@@ -40,7 +40,8 @@ impl TimelineContext {
         let session = self.session;
         session.let_go();
         let lanes = Lane::all(&self.layout.get_untracked());
-        match NewFault::new(&session.document.get_untracked(), &self.run.get_untracked(), fault, &lanes) {
+        let (target, run) = session.target_of_drop();
+        match NewFault::new(&target, &run, fault, &lanes) {
             Ok(new_fault) => session.begin(grip, Some(new_fault)),
             Err(why) => session.rejection.set(Some(why)),
         }

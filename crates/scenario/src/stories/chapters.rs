@@ -1,9 +1,11 @@
-//! The chapters: four stories with one fault and one question each, and the order in which the page offers their variants.
+//! The chapters: stories with one fault and one question each, and the order in which the page offers their variants.
 
 /// A story that the page's header leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Chapter {
+    /// Name under which the page stores the user's progress.
+    pub name: &'static str,
     /// Name of the story.
     pub story: &'static str,
     /// Name in the header.
@@ -18,6 +20,22 @@ pub struct Chapter {
     pub moves: &'static [ChapterMove],
     /// The story that the chapter offers after its last move.
     pub sequel: Option<ChapterSequel>,
+    /// Name of the playground's goal to which the chapter leads.
+    pub goal: Option<&'static str>,
+    /// True if a fault that the user drops replaces the chapter's own.
+    pub replaces_fault: bool,
+    /// Captions for the playback of the story as written: one before its first step, and one for each step but the last.
+    /// Without them, the playback has the texts of the steps.
+    pub narration: &'static [ChapterCaption],
+}
+
+/// Two lines of a chapter's narration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ChapterCaption {
+    pub sentence: &'static str,
+    /// May be empty.
+    pub note: &'static str,
 }
 
 /// A story that continues a chapter.
@@ -44,88 +62,164 @@ pub struct ChapterMove {
     pub answer: &'static str,
 }
 
-const FENCED: &str = "fenced";
+const fn caption(sentence: &'static str, note: &'static str) -> ChapterCaption {
+    ChapterCaption { sentence, note }
+}
 
 const fn fence(answer: &'static str) -> ChapterMove {
-    ChapterMove { variant: FENCED, label: "Fence", button: "Turn the fence on", answer }
+    ChapterMove { variant: ChapterMove::FENCED, label: "Fence", button: "Turn the fence on", answer }
 }
 
 const fn etcd(answer: &'static str) -> ChapterMove {
     ChapterMove { variant: "etcd", label: "etcd", button: "Try it with etcd", answer }
 }
 
-/// The chapters, in order.
-pub const CHAPTERS: &[Chapter] = &[
-    Chapter {
-        story: "double-charge",
-        label: "Pause",
-        original_label: "No fence",
-        question: "Can a worker write after it has lost its lock?",
-        answer: "Yes: its lease can expire during a pause, and it does not notice.",
-        moves: &[
-            fence(
-                "It can try, but the fence rejects its old token: a counter that Redis can lose, as chapter 3 shows.",
-            ),
-            ChapterMove {
-                variant: "stops",
-                label: "A stops at once",
-                button: "Let A stop instead",
-                answer: "Yes, even if it stops as soon as it hears of the loss, because it writes first.",
-            },
-        ],
-        sequel: None,
-    },
-    Chapter {
-        story: "clock-skew",
-        label: "Clock skew",
-        original_label: "Redis",
-        question: "Can a clock that jumps break a lock?",
-        answer: "Yes: the server's clock ends the lease early, and the worker checks only its own.",
-        moves: &[
-            fence("Yes, but the fence stops this write, because it compares tokens and needs no clock."),
-            etcd("Not this one: etcd times leases by a monotonic clock, which can drift but does not jump."),
-        ],
-        sequel: None,
-    },
-    Chapter {
-        story: "failover",
-        label: "Failover",
-        original_label: "Redis",
-        question: "Does a lock survive a failover?",
-        answer: "Not always: Redis does not wait for its replica, so a lagging replica repeats the token.",
-        moves: &[etcd("In etcd it does: a majority stores each grant, so the new leader knows it.")],
-        sequel: None,
-    },
-    Chapter {
-        story: "two-leaders",
-        label: "Two leaders",
-        original_label: "No lease",
-        question: "Can Raft have two leaders?",
-        answer: "Yes: a leader that is cut off misses the next election, and only some libraries make it step down.",
-        moves: &[
-            fence("Yes, but their terms differ, so a fence can reject the write of the older one."),
-            ChapterMove {
-                variant: "lease",
-                label: "Leader lease",
-                button: "Try a leader lease",
-                answer: "Yes, but the old one's lease ends first: a majority must acknowledge a heartbeat to renew it.",
-            },
-            ChapterMove {
-                variant: "slow-lease",
-                label: "Lease, slow clock",
-                button: "Slow n1's clock",
-                answer: "Yes, and with a slow clock, the old one trusts its lease until after the election.",
-            },
-            ChapterMove {
-                variant: "slow-read-index",
-                label: "ReadIndex, slow clock",
-                button: "Try ReadIndex",
-                answer: "Yes, but with ReadIndex, a leader asks a majority instead of trusting its clock.",
-            },
-        ],
-        sequel: Some(ChapterSequel { story: "stale-read", label: "See a stale read" }),
-    },
-];
+/// The chapters of the page, in order. The list can grow at any position.
+pub const PAGE_CHAPTERS: &[Chapter] = &[PAUSE, EARLY_EXPIRY, LOST_TOKEN, TWO_LEADERS];
+
+/// Four chapters, which stay as they are for the programs that read them. The page has the [`PAGE_CHAPTERS`].
+pub const CHAPTERS: &[Chapter] = &[PAUSE, CLOCK_SKEW, FAILOVER, TWO_LEADERS];
+
+const PAUSE: Chapter = Chapter {
+    name: "pause",
+    story: "double-charge",
+    label: "Pause",
+    original_label: "No fence",
+    question: "Can a worker write after it has lost its lock?",
+    answer: "Yes: its lease can expire during a pause, and it does not notice.",
+    moves: &[
+        fence(
+            "It can try, but the fence rejects its old token: a counter that Redis can lose, as chapter 3 shows.",
+        ),
+        ChapterMove {
+            variant: "stops",
+            label: "A stops at once",
+            button: "Let A stop instead",
+            answer: "Yes, even if it stops as soon as it hears of the loss, because it writes first.",
+        },
+    ],
+    sequel: None,
+    goal: Some("pause"),
+    replaces_fault: true,
+    narration: &[],
+};
+
+const EARLY_EXPIRY: Chapter = Chapter {
+    story: "early-expiry",
+    original_label: "No fence",
+    question: "Is a long lease enough, if A checks it before each charge?",
+    answer: "No: Redis ends it by its own clock, which can jump.",
+    moves: &[
+        fence("No, but the fence stops the stale charge, and needs no clock for that."),
+        etcd("Against this jump it is: etcd's monotonic clock can drift, but does not jump."),
+    ],
+    replaces_fault: true,
+    narration: &[
+        caption(
+            "This time, A's lease lasts longer than the whole job.",
+            "A also checks it before each charge.",
+        ),
+        caption("The clock of Redis jumps ahead.", "A's own clock does not."),
+        caption("By that clock the lease is over, and B gets the lock.", "Nobody tells A."),
+        caption("B goes on with the job, with token 34.", ""),
+    ],
+    ..CLOCK_SKEW
+};
+
+const LOST_TOKEN: Chapter = Chapter {
+    story: "lost-token",
+    question: "Does the fence hold in a failover?",
+    answer: "Not if the replica lacks A's token: B gets it again. The lag is exaggerated here.",
+    moves: &[
+        ChapterMove {
+            variant: "later",
+            label: "Later failover",
+            button: "Fail over after the copy",
+            answer: "Yes, once the replica has A's token: B gets 34, and the fence rejects 33.",
+        },
+        etcd("With etcd, no token repeats: a majority stores each grant before it counts."),
+    ],
+    replaces_fault: true,
+    narration: &[
+        caption(
+            "The fence is on, and A works with token 33.",
+            "Redis copies the token to its replica, far slower than usual.",
+        ),
+        caption("The primary fails before the copy has arrived.", ""),
+        caption(
+            "The replica takes over, and gives B the lock.",
+            "It has never heard of token 33, so B gets that token too.",
+        ),
+        caption("B shows the fence its token 33.", "The fence cannot tell B from A."),
+        caption("B goes on with the job.", ""),
+    ],
+    ..FAILOVER
+};
+
+const TWO_LEADERS: Chapter = Chapter {
+    name: "two-leaders",
+    story: "two-leaders",
+    label: "Two leaders",
+    original_label: "No lease",
+    question: "Can Raft have two leaders?",
+    answer: "Yes: a leader that is cut off misses the next election, and only some libraries make it step down.",
+    moves: &[
+        fence("Yes, but their terms differ, so a fence can reject the write of the older one."),
+        ChapterMove {
+            variant: "lease",
+            label: "Leader lease",
+            button: "Try a leader lease",
+            answer: "Yes, but the old one's lease ends first: a majority must acknowledge a heartbeat to renew it.",
+        },
+        ChapterMove {
+            variant: "slow-lease",
+            label: "Lease, slow clock",
+            button: "Slow n1's clock",
+            answer: "Yes, and with a slow clock, the old one trusts its lease until after the election.",
+        },
+        ChapterMove {
+            variant: "slow-read-index",
+            label: "ReadIndex, slow clock",
+            button: "Try ReadIndex",
+            answer: "Yes, but with ReadIndex, a leader asks a majority instead of trusting its clock.",
+        },
+    ],
+    sequel: Some(ChapterSequel { story: "stale-read", label: "See a stale read" }),
+    goal: Some("repair"),
+    replaces_fault: false,
+    narration: &[],
+};
+
+const CLOCK_SKEW: Chapter = Chapter {
+    name: "clock-skew",
+    story: "clock-skew",
+    label: "Clock skew",
+    original_label: "Redis",
+    question: "Can a clock that jumps break a lock?",
+    answer: "Yes: the server's clock ends the lease early, and the worker checks only its own.",
+    moves: &[
+        fence("Yes, but the fence stops this write, because it compares tokens and needs no clock."),
+        etcd("Not this one: etcd times leases by a monotonic clock, which can drift but does not jump."),
+    ],
+    sequel: None,
+    goal: Some("clock"),
+    replaces_fault: false,
+    narration: &[],
+};
+
+const FAILOVER: Chapter = Chapter {
+    name: "failover",
+    story: "failover",
+    label: "Failover",
+    original_label: "Redis",
+    question: "Does a lock survive a failover?",
+    answer: "Not always: Redis does not wait for its replica, so a lagging replica repeats the token.",
+    moves: &[etcd("In etcd it does: a majority stores each grant, so the new leader knows it.")],
+    sequel: None,
+    goal: Some("failover"),
+    replaces_fault: false,
+    narration: &[],
+};
 
 impl Chapter {
     /// Returns the answer that a variant gives. One that is not a move gives that of the story as written.
@@ -143,8 +237,11 @@ impl Chapter {
 }
 
 impl ChapterMove {
+    /// Name of the variant that only turns the fence on.
+    pub const FENCED: &str = "fenced";
+
     /// Returns true if the move only turns the fence on.
     pub fn is_fence(&self) -> bool {
-        self.variant == FENCED
+        self.variant == Self::FENCED
     }
 }

@@ -78,6 +78,8 @@ pub const fn stories() -> &'static [Story] {
         "double-charge",
         "stale-read",
         "controller-epoch",
+        "early-expiry",
+        "lost-token",
     ]
 }
 

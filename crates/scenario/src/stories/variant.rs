@@ -1,5 +1,6 @@
 //! The variants of a document, and moves between them that keep the user's edits.
 
+use document::model::Scenario;
 use document::{Change, Document, FaultKey, LockKey, Owner, Path, ScenarioKey};
 
 use super::check::expect::check_one;
@@ -67,19 +68,39 @@ impl Variant {
     /// Returns true if a document differs from this variant only by drags of its faults and its lease, and its run has the
     /// same kind of stale writes. Simulates the variant.
     pub fn has_result_like(&self, dragged: &Document, run: &Run) -> bool {
-        let kind = |of: &Verdict| {
-            [of.stale_accepted, of.stale_rejected, of.corrupting, of.duplicates, of.token_regressions]
-                .map(|count| count > 0)
-        };
         let has_stale_write = run.verdict.stale_accepted + run.verdict.stale_rejected > 0;
         let is_other_cause = run.focus.is_tested && !run.focus.is_caused_by_fault;
         has_stale_write
             && !is_other_cause
             && changes(&self.document, dragged).iter().all(is_drag)
-            && self
-                .document
-                .scenario()
-                .is_ok_and(|own| kind(&Trial::new(&own).verdict()) == kind(&run.verdict))
+            && self.has_kind_of_result(run)
+    }
+
+    /// Returns true if a run has the same kinds of stale writes and of damage as this variant. Simulates the variant.
+    pub fn has_kind_of_result(&self, run: &Run) -> bool {
+        let kind = |of: &Verdict| {
+            [of.stale_accepted, of.stale_rejected, of.corrupting, of.duplicates, of.token_regressions]
+                .map(|count| count > 0)
+        };
+        self.document.scenario().is_ok_and(|own| kind(&Trial::new(&own).verdict()) == kind(&run.verdict))
+    }
+
+    /// Returns true if a scenario has an enabled fault of each kind that this variant has.
+    pub fn has_faults_like(&self, scenario: &Scenario) -> bool {
+        let occurs = |kind| scenario.fault.iter().any(|fault| fault.enabled() && fault.kind() == kind);
+        self.document.scenario().is_ok_and(|own| own.fault.iter().all(|fault| occurs(fault.kind())))
+    }
+
+    /// Returns true if drags on the timeline lead from this variant to another one.
+    pub fn differs_only_by_drags(&self, other: &Self) -> bool {
+        changes(&self.document, &other.document).iter().all(is_drag)
+    }
+
+    /// Gives a document the faults of this variant, and keeps its other edits.
+    pub fn with_own_faults(&self, edited: &Document) -> Document {
+        let mut of_faults = changes(edited, &self.document);
+        of_faults.retain(|change| path(change).owner() == Owner::Fault);
+        applied(edited, &of_faults).unwrap_or_else(|| self.without_edits(edited))
     }
 
     /// Gives a document exactly the settings of this variant. Its expectations and its lesson stay if they are still valid,

@@ -7,7 +7,7 @@ mod stops;
 
 use document::text::words;
 use kernel::{SimTime, Span};
-use scenario::{FocusStep, Run};
+use scenario::{ChapterCaption, FocusStep, Run};
 
 use self::stops::Stop;
 use crate::model::flight::TravellingWrite;
@@ -133,13 +133,17 @@ impl Schedule {
     /// Returns the schedule of a first visit. `run` is that of the first chapter, or of the first story.
     pub fn introduction(run: &Run) -> Self {
         let captions = stops::introduction(run);
-        Self::with_stops(
-            run,
-            run.focus.from,
-            SimTime::NEVER,
-            stops::of_introduction(run, &captions),
-            captions,
-        )
+        Self::with_stops(run, run.focus.from, SimTime::NEVER, stops::narrated(run, &captions), captions)
+    }
+
+    /// Returns the schedule of [`Self::between`] with the [narration](scenario::Chapter::narration) of the run's chapter.
+    pub fn narrated(run: &Run, from: SimTime, until: SimTime, narration: &[ChapterCaption]) -> Self {
+        let caption = |line: &ChapterCaption| Caption {
+            sentence: line.sentence.to_owned(),
+            note: line.note.to_owned(),
+        };
+        let captions: Vec<Caption> = narration.iter().map(caption).collect();
+        Self::with_stops(run, from, until, stops::narrated(run, &captions), captions)
     }
 
     fn with_stops(

@@ -58,8 +58,8 @@ pub(super) fn of_steps(run: &Run) -> Vec<Stop> {
     steps.iter().enumerate().map(stop).collect()
 }
 
-/// Returns the stops of the first chapter with the captions of a first visit. The verdict follows the last write.
-pub(super) fn of_introduction(run: &Run, captions: &[Caption]) -> Vec<Stop> {
+/// Returns the stops of a chapter with its plain captions. The verdict follows the last write.
+pub(super) fn narrated(run: &Run, captions: &[Caption]) -> Vec<Stop> {
     let mut stops = of_steps(run);
     for (index, stop) in stops.iter_mut().enumerate() {
         stop.after = captions.get(index + 1).cloned();

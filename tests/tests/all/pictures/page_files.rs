@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use document::Document;
 use fencepost_tests::{golden, played};
 use scenario::link::Link;
-use scenario::{CHAPTERS, Chapter};
+use scenario::{Chapter, PAGE_CHAPTERS};
 use timeline::svg::{PREVIEW_WIDTHS, introduction, preview};
 
 fn assets() -> PathBuf {
@@ -25,19 +25,19 @@ fn bar(chapter: &Chapter) -> String {
 
 #[test]
 fn the_preview_shows_the_first_chapter() {
-    let html =
-        bar(&CHAPTERS[0]) + &introduction(&played(CHAPTERS[0].story, None, &[]).explained(), &PREVIEW_WIDTHS);
+    let html = bar(&PAGE_CHAPTERS[0])
+        + &introduction(&played(PAGE_CHAPTERS[0].story, None, &[]).explained(), &PREVIEW_WIDTHS);
     golden::check_file(&assets().join("generated/preview.html"), &html).unwrap();
 }
 
 #[test]
 fn each_later_chapter_has_a_preview() {
     let folder = assets().join("generated/chapters");
-    for chapter in &CHAPTERS[1..] {
+    for chapter in &PAGE_CHAPTERS[1..] {
         let html = bar(chapter) + &preview(&played(chapter.story, None, &[]).explained(), &PREVIEW_WIDTHS);
         golden::check_file(&folder.join(chapter.story).with_extension("html"), &html).unwrap();
     }
-    assert_eq!(fs::read_dir(folder).unwrap().count(), CHAPTERS.len() - 1, "a preview has no chapter");
+    assert_eq!(fs::read_dir(folder).unwrap().count(), PAGE_CHAPTERS.len() - 1, "a preview has no chapter");
 }
 
 #[test]

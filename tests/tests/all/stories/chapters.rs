@@ -2,7 +2,7 @@
 
 use fencepost_tests::{case, played};
 use scenario::focus::MarkSubject;
-use scenario::{CHAPTERS, Colour, Move, Run, Variant};
+use scenario::{CHAPTERS, Chapter, Colour, Move, PAGE_CHAPTERS, Run, Variant};
 
 #[derive(Debug, PartialEq)]
 enum StaleWrite {
@@ -25,16 +25,23 @@ fn stale_write(run: &Run) -> StaleWrite {
     }
 }
 
+/// Returns the chapters of the page, and then those that only programs read.
+fn all_chapters() -> Vec<&'static Chapter> {
+    PAGE_CHAPTERS.iter().chain(CHAPTERS.iter().filter(|chapter| !PAGE_CHAPTERS.contains(chapter))).collect()
+}
+
 #[test]
 fn each_move_has_its_result() {
-    let promised: [&[StaleWrite]; 4] = [
+    let promised: [&[StaleWrite]; 6] = [
         &[ChargesTwice(3), Rejected, ChargesTwice(1)],
+        &[ChargesTwice(4), Rejected, NotSent],
+        &[ChargesTwice(4), Rejected, NotSent],
+        &[Overwrites, Rejected, NotSent, Overwrites, NotSent],
         &[Overwrites, Rejected, NotSent],
         &[Overwrites, NotSent],
-        &[Overwrites, Rejected, NotSent, Overwrites, NotSent],
     ];
-    assert_eq!(CHAPTERS.len(), promised.len());
-    for (chapter, promised) in CHAPTERS.iter().zip(promised) {
+    assert_eq!((CHAPTERS.len(), all_chapters().len()), (4, promised.len()));
+    for (chapter, promised) in all_chapters().into_iter().zip(promised) {
         let variants = [None].into_iter().chain(chapter.moves.iter().map(|each| Some(each.variant)));
         let results: Vec<_> =
             variants.map(|variant| stale_write(&played(chapter.story, variant, &[]))).collect();
@@ -44,7 +51,7 @@ fn each_move_has_its_result() {
 
 #[test]
 fn each_chapter_has_one_fault_that_can_be_dragged_away() {
-    for (chapter, harmless) in CHAPTERS.iter().zip(["18.5s", "9s", "4s", "1.9s"]) {
+    for (chapter, harmless) in all_chapters().into_iter().zip(["18.5s", "19s", "19.5s", "1.9s", "9s", "4s"]) {
         assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
         let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
         assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
@@ -52,8 +59,30 @@ fn each_chapter_has_one_fault_that_can_be_dragged_away() {
 }
 
 #[test]
+fn each_chapter_names_a_goal_that_exists() {
+    let goals: Vec<_> = PAGE_CHAPTERS
+        .iter()
+        .map(|chapter| explore::PlaygroundGoal::index_of(chapter.goal.unwrap()))
+        .collect();
+    assert_eq!(goals, [0, 1, 2, 3].map(Some));
+}
+
+/// Each caption but the first is about the process of one step.
+#[test]
+fn a_narration_has_a_caption_for_each_step() {
+    let told: [&[&str]; 2] = [&["n1", "B", "B", "A"], &["n1", "n2", "B", "B", "A"]];
+    let narrated: Vec<_> = PAGE_CHAPTERS.iter().filter(|chapter| !chapter.narration.is_empty()).collect();
+    assert_eq!(narrated.len(), told.len());
+    for (chapter, told) in narrated.into_iter().zip(told) {
+        let run = played(chapter.story, None, &[]).explained();
+        let acting: Vec<&str> = run.focus.steps.iter().map(|step| run.name(step.process)).collect();
+        assert_eq!((&acting[..], chapter.narration.len()), (told, told.len()), "{}", chapter.story);
+    }
+}
+
+#[test]
 fn the_switch_makes_the_move_to_the_fence() {
-    for chapter in CHAPTERS {
+    for chapter in all_chapters() {
         let Some(fence) = chapter.moves.iter().find(|each| each.is_fence()) else { continue };
         let mut document = case(chapter.story, None).document;
         let switch = document.fence_switch().unwrap();
@@ -110,7 +139,7 @@ fn the_failover_hits_the_leader_of_both_services() {
 
 #[test]
 fn every_move_keeps_the_edits_and_replaces_the_previous_move() {
-    for chapter in CHAPTERS {
+    for chapter in all_chapters() {
         let second = case(chapter.story, None).document.get("worker.1.name").unwrap();
         let pause =
             format!("+ fault = {{ id = 'own', kind = 'pause', on = '{second}', at = '1s', for = '1s' }}");
@@ -157,7 +186,7 @@ fn a_move_names_the_edits_that_it_cannot_keep() {
 
 #[test]
 fn no_answer_is_confirmed_without_the_fault() {
-    for chapter in CHAPTERS {
+    for chapter in all_chapters() {
         for variant in Variant::all(&case(chapter.story, None).document) {
             let name = variant.name.as_deref();
             assert!(variant.is_confirmed_by(&played(chapter.story, name, &[])));

@@ -14,7 +14,7 @@ use fencepost_tests::case;
 use fencepost_tests::layouts::options_for;
 use kernel::{FaultId, Rng, SimTime, Span};
 use scenario::link::Link;
-use scenario::{CHAPTERS, Run, simulate};
+use scenario::{PAGE_CHAPTERS, Run, simulate};
 use timeline::{BlockPart, FaultDrag, Frame, Layout, Scene, SkewDrag, Timing, TimingDrag, layout};
 
 use crate::sampling::{rng, sample};
@@ -229,7 +229,7 @@ fn check_gesture(page: &mut Page, rng: &mut Rng, name: &str) {
 #[test]
 fn random_gestures_keep_the_laws() {
     const GESTURES: usize = 6;
-    for story in CHAPTERS.iter().map(|chapter| chapter.story).chain([PLAYGROUND]) {
+    for story in PAGE_CHAPTERS.iter().map(|chapter| chapter.story).chain([PLAYGROUND]) {
         let original = case(story, None).document;
         for seed in 0..sample(6, 200) {
             let (mut page, mut rng) = (Page::new(original.clone()), rng(seed));

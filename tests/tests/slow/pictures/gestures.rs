@@ -6,7 +6,7 @@ use fencepost_tests::layouts::{SIZES, options_for, receipt_defects};
 use fencepost_tests::{ScenarioCase, cases};
 use kernel::{FaultId, Rng, SimTime, Span};
 use scenario::facts::FaultTarget;
-use scenario::{CHAPTERS, Group, Run, simulate};
+use scenario::{Group, PAGE_CHAPTERS, Run, simulate};
 use timeline::{
     BlockPart, FaultDrag, Frame, Geometry, Layout, Rect, Scene, Timing, TimingDrag, View, layout_in,
 };
@@ -192,7 +192,7 @@ fn the_lanes_at_rest_are_those_of_the_link() {
 fn no_gesture_in_a_chapter_or_the_playground_ends_too_early() {
     let mut taught = cases();
     taught.retain(|case| {
-        case.story == PLAYGROUND || CHAPTERS.iter().any(|chapter| chapter.story == case.story)
+        case.story == PLAYGROUND || PAGE_CHAPTERS.iter().any(|chapter| chapter.story == case.story)
     });
     check(&taught, sample(10, 100), 0, |gesture| {
         let assessment = gesture.run.assessment;

@@ -3,7 +3,7 @@
 use document::Document;
 use explore::{BandSearch, CommonFault, FaultDrop, PLAYGROUND, PickedFault, SafetySearch};
 use kernel::Span;
-use scenario::{CHAPTERS, Move, simulate, stories, story};
+use scenario::{Move, PAGE_CHAPTERS, simulate, stories, story};
 
 use crate::sampling::{choose, rng, sample};
 
@@ -13,7 +13,7 @@ const INPUTS_MAX: u64 = 20_000;
 
 #[test]
 fn a_drop_gives_the_colour_of_its_band_and_the_banner_of_its_preview() {
-    let taught = CHAPTERS.iter().map(|chapter| chapter.story).chain([PLAYGROUND]);
+    let taught = PAGE_CHAPTERS.iter().map(|chapter| chapter.story).chain([PLAYGROUND]);
     let others = choose(stories().iter().map(|story| story.name).collect(), sample(10, 100));
     let (mut rng, mut places, mut broken) = (rng(27_093), 0, Vec::new());
     for name in taught.chain(others) {

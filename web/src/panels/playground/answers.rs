@@ -1,8 +1,8 @@
 //! What the verdict says in the playground. At a repair it has the goal's criterion: nobody is charged twice.
 
-use explore::Attempt;
+use explore::{Attempt, RepairCard};
 use leptos::prelude::*;
-use scenario::Colour;
+use scenario::{Colour, Run};
 
 use crate::panels::verdict::Lines;
 use crate::state::lesson::Playground;
@@ -31,11 +31,18 @@ pub(crate) fn revise(session: Session, playground: Playground, lines: Lines) -> 
             note: "This goal is about the payment provider. Any card brings it back.".to_owned(),
             ..lines
         }
+    } else if let Some(why) = why_fence_fails(&session.live_run.read()) {
+        Lines { note: String::new(), ..answered(lines, why) }
     } else if !session.is_edited() && !session.is_trying_fault() {
         Lines { note: String::new(), ..answered(lines, format!("{} {LEASE}", session.about())) }
     } else {
         lines
     }
+}
+
+/// Says how an attack gets past the fence.
+fn why_fence_fails(run: &Run) -> Option<String> {
+    if RepairCard::Fence.is_on(&run.scenario) { Attempt::why_defeated(run) } else { None }
 }
 
 /// Returns the lines for a run that charges a customer twice.

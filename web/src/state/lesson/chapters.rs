@@ -1,33 +1,100 @@
-//! The user's progress in the chapters. It is saved like that of a lesson, with an answer for each chapter. The step is the
-//! number of the chapter that has led to the playground, or 0.
+//! The user's progress in the chapters. Each has a line under its name, like a lesson: it is done once its last move was made,
+//! and its step is 1 if it has led to the playground.
 
 use leptos::prelude::*;
+use scenario::{CHAPTERS, Chapter, PAGE_CHAPTERS};
 
+use super::progress::{LessonProgress, SavedProgress};
 use super::{Answer, Lesson};
 
-/// Takes the place of a story's name.
-const NAME: &str = "chapters";
+/// The one line of earlier releases. It has an answer for each position in [`CHAPTERS`], and its step is the number of the
+/// chapter that has led to the playground, or 0.
+const BY_POSITION: &str = "chapters";
 
-impl Lesson {
-    /// Returns true if the user has made the last move of the chapter with this index.
-    pub(crate) fn has_seen_chapter(self, chapter: usize) -> bool {
-        self.saved_progress.read().of(NAME).answer_to(chapter).is_some()
+/// The step of the chapter that has led to the playground.
+const LEADING: usize = 1;
+
+fn line_of(chapter: &Chapter) -> String {
+    format!("chapter:{}", chapter.name)
+}
+
+impl SavedProgress {
+    fn of_chapter(&self, chapter: &Chapter) -> LessonProgress {
+        let (mut progress, earlier) = (self.of(&line_of(chapter)), self.of(BY_POSITION));
+        let Some(position) = CHAPTERS.iter().position(|released| released.name == chapter.name) else {
+            return progress;
+        };
+        if let Some(answer) = earlier.answer_to(position) {
+            progress.put_at(0, answer);
+        }
+        if earlier.step == position + 1 {
+            progress.step = LEADING;
+        }
+        progress
     }
 
-    pub(crate) fn mark_chapter_as_seen(self, chapter: usize) {
-        let mut progress = self.saved_progress.read_untracked().of(NAME);
-        progress.put_at(chapter, Answer::Done);
-        self.saved_progress.write().take(progress);
+    /// Changes the progress of each chapter. The first change replaces the line of an earlier release.
+    fn change_chapters(&mut self, change: &dyn Fn(&Chapter, &mut LessonProgress)) {
+        let before: Vec<LessonProgress> =
+            PAGE_CHAPTERS.iter().map(|chapter| self.of_chapter(chapter)).collect();
+        let mut after = before.clone();
+        PAGE_CHAPTERS.iter().zip(&mut after).for_each(|(chapter, progress)| change(chapter, progress));
+        if after != before {
+            self.forget(BY_POSITION);
+            after.into_iter().for_each(|progress| self.take(progress));
+        }
+    }
+}
+
+impl Lesson {
+    /// Returns true if the user has made the chapter's last move.
+    pub(crate) fn has_seen_chapter(self, chapter: &Chapter) -> bool {
+        self.saved_progress.read().of_chapter(chapter).answer_to(0).is_some()
+    }
+
+    pub(crate) fn mark_chapter_as_seen(self, seen: &Chapter) {
+        self.saved_progress.write().change_chapters(&|chapter, progress| {
+            if chapter.name == seen.name {
+                progress.put_at(0, Answer::Done);
+            }
+        });
     }
 
     /// Returns the index of the chapter that has led to the playground.
     pub(crate) fn leading_chapter(self) -> Option<usize> {
-        self.saved_progress.read().of(NAME).step.checked_sub(1)
+        let saved = self.saved_progress.read();
+        PAGE_CHAPTERS.iter().position(|chapter| saved.of_chapter(chapter).step == LEADING)
     }
 
-    pub(crate) fn set_leading_chapter(self, chapter: Option<usize>) {
-        let mut progress = self.saved_progress.read_untracked().of(NAME);
-        progress.step = chapter.map_or(0, |chapter| chapter + 1);
-        self.saved_progress.write().take(progress);
+    pub(crate) fn set_leading_chapter(self, leading: Option<&Chapter>) {
+        self.saved_progress.write().change_chapters(&|chapter, progress| {
+            progress.step =
+                if leading.is_some_and(|leading| leading.name == chapter.name) { LEADING } else { 0 };
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
+    fn progress_by_position_becomes_progress_by_name() {
+        let mut saved = SavedProgress::read("\nchapters 2 ++\nplayground 1 ++");
+        let state = |saved: &SavedProgress| -> Vec<(bool, usize)> {
+            let all = PAGE_CHAPTERS.iter().map(|chapter| saved.of_chapter(chapter));
+            all.map(|progress| (progress.answer_to(0).is_some(), progress.step)).collect()
+        };
+        assert_eq!(state(&saved), [(true, 0), (true, LEADING), (false, 0), (false, 0)]);
+
+        saved.change_chapters(&|chapter, progress| {
+            if chapter.name == "two-leaders" {
+                progress.put_at(0, Answer::Done);
+            }
+        });
+        let stored = saved.text();
+        assert!(!stored.contains("chapters "), "{stored}");
+        assert_eq!(state(&SavedProgress::read(&stored)), [(true, 0), (true, LEADING), (false, 0), (true, 0)]);
+        assert_eq!(SavedProgress::read(&stored).of("playground").step, 1);
     }
 }

@@ -4,11 +4,12 @@
 use document::{FaultKey, Path};
 use explore::{PLAYGROUND, PlaygroundGoal, RepairCard};
 use leptos::prelude::*;
+use scenario::{Run, simulate};
 
 use super::repair::Repair;
 use super::unneeded::UnneededCards;
 use super::{Answer, Lesson};
-use crate::state::session::{Choice, Session};
+use crate::state::session::{Choice, Session, ValidDocument};
 use crate::state::tab::Tab;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -65,7 +66,7 @@ impl Playground {
             if session.is_dragging() {
                 return last == Some(&true);
             }
-            goal.is_reached(&session.document.read().document, &session.run.read())
+            is_reached_without_fence(goal, &session.document.get(), &session.run.get())
         });
         let playground = Self {
             session,
@@ -166,12 +167,17 @@ impl Playground {
     /// Makes the goal that the part `tab` of a link names the current one. Keeps the link's document.
     pub(crate) fn follow_link(self, tab: Option<&str>) {
         let name = tab.and_then(|tab| tab.strip_prefix(IN_LINK));
-        let place = PlaygroundGoal::ALL.iter().position(|goal| Some(goal.name) == name);
-        if let Some(place) = place
+        if let Some(place) = name.and_then(PlaygroundGoal::index_of)
             && self.is_open.get_untracked()
         {
             self.lesson.change(|progress| progress.step = place);
         }
+    }
+
+    /// Returns true if the user can turn the fence against an attack that has reached its goal, or turn it off again.
+    pub(crate) fn offers_fence(self) -> bool {
+        let is_fenced = || RepairCard::Fence.is_on(&self.session.document.read().scenario);
+        self.is_open.get() && !self.is_at_repair.get() && (self.is_reached.get() || is_fenced())
     }
 
     /// Switches a card on or off, as one undo step.
@@ -182,4 +188,17 @@ impl Playground {
             card.switch(document, is_on)
         });
     }
+}
+
+/// The fence that the user turns against an attack takes nothing from its success.
+fn is_reached_without_fence(goal: PlaygroundGoal, open: &ValidDocument, run: &Run) -> bool {
+    if !RepairCard::Fence.is_on(&open.scenario) {
+        return goal.is_reached(&open.document, run);
+    }
+    let mut document = open.document.clone();
+    let is_switched = PlaygroundGoal::switch_fence(&mut document, false).is_ok();
+    let Ok(unfenced) = open.followed_by(document).map(|unfenced| unfenced.with_result()) else {
+        return false;
+    };
+    is_switched && goal.is_reached(&unfenced.document, &simulate(&unfenced.scenario))
 }

@@ -118,13 +118,17 @@ impl SavedProgress {
         }
     }
 
-    fn text(&self) -> String {
+    pub(super) fn forget(&mut self, story: &str) {
+        self.saved_progress.retain(|known| known.story != story);
+    }
+
+    pub(super) fn text(&self) -> String {
         let open = if self.is_open { OPEN } else { "" };
         self.saved_progress.iter().fold(open.to_string(), |text, progress| text + "\n" + &progress.line())
     }
 
     /// Parses saved progress. Skips invalid lines; their lessons start over.
-    fn read(text: &str) -> Self {
+    pub(super) fn read(text: &str) -> Self {
         let mut lines = text.lines();
         Self {
             is_open: lines.next() == Some(OPEN),

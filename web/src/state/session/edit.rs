@@ -2,9 +2,11 @@
 
 use document::model::{FaultKind, Scenario};
 use document::{Document, Dur, Path, Problem, Problems};
+use editor::{INPUTS_MAX, without_only_fault};
 use explore::{CommonFault, FaultDrop, PickedFault, Placement, add_common_fault};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
+use scenario::{Run, simulate};
 use timeline::Edit;
 
 use super::{Draft, Session, ValidDocument, differs};
@@ -84,9 +86,22 @@ impl Session {
         self.commit_change(&|document| document.switch(path, value));
     }
 
+    /// Returns the revision that gets a new fault, and its run.
+    pub(crate) fn target_of_drop(self) -> (Shared<ValidDocument>, Shared<Run>) {
+        let (open, run) = (self.document.get_untracked(), self.run.get_untracked());
+        let replaces = self.replaces_fault.get_untracked() && run.inputs_taken <= INPUTS_MAX;
+        match if replaces { without_only_fault(&open) } else { None } {
+            Some(alone) => {
+                let run = simulate(&alone.scenario);
+                (Shared::new(alone), Shared::new(run))
+            }
+            None => (open, run),
+        }
+    }
+
     /// Returns the document with a fault on a process.
     pub(crate) fn with_fault(self, kind: FaultKind, on: &str, at: SimTime) -> WithFault {
-        let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
+        let (checked, run) = self.target_of_drop();
         let sized = FaultDrop::new(&checked.document, &run, PickedFault::Kind(kind), on)?;
         let (dropped, _) = sized.added(at.min(run.horizon()).since(SimTime::ZERO))?;
         Ok((dropped.document, dropped.id))
@@ -94,7 +109,7 @@ impl Session {
 
     /// Returns the document with a fault of a size at which something happens.
     pub(crate) fn with_common_fault(self, fault: CommonFault, near: SimTime) -> WithFault {
-        let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
+        let (checked, run) = self.target_of_drop();
         add_common_fault(&checked.document, &run, fault, &Placement::Near(near))
     }
 

@@ -152,6 +152,7 @@ impl Session {
             lesson_subject: RwSignal::new(None),
             openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
+            replaces_fault: RwSignal::new(false),
             selected_fault: RwSignal::new(opened.fault),
             shows_playhead: RwSignal::new(false),
             before_edit: RwSignal::new(None),

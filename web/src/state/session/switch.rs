@@ -2,7 +2,7 @@
 
 use document::{Document, Problems};
 use leptos::prelude::*;
-use scenario::CHAPTERS;
+use scenario::PAGE_CHAPTERS;
 use scenario::link::Link;
 
 use super::open::checked;
@@ -103,7 +103,7 @@ impl Session {
                 id.map(Start::Scenario).or(start).and_then(|start| Opening::of_start(library, start))
             }
         };
-        let first = Choice { story: CHAPTERS[0].story.to_owned(), variant: None };
+        let first = Choice { story: PAGE_CHAPTERS[0].story.to_owned(), variant: None };
         let Opening { request, history, draft, target } = match opening {
             Some(opening) => opening,
             None => Opening::of_request(library, OpenRequest::story(&first)?, None),

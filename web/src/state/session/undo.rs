@@ -12,7 +12,7 @@ use crate::ui::signal::SetIfChanged as _;
 
 impl Session {
     /// Makes a revision the open document, as one undo step.
-    pub(super) fn commit_valid(self, new: Shared<ValidDocument>) {
+    pub(crate) fn commit_valid(self, new: Shared<ValidDocument>) {
         self.let_go();
         self.add_undo_step(&self.document.get_untracked(), self.current_run());
         self.document.set(new);

@@ -2,7 +2,7 @@
 
 use document::Document;
 use leptos::prelude::*;
-use scenario::{CHAPTERS, Variant};
+use scenario::{PAGE_CHAPTERS, Variant};
 
 use super::{Choice, Session};
 
@@ -29,7 +29,7 @@ impl Session {
 
     /// Returns the index of the chapter whose story is open.
     pub(crate) fn chapter(self) -> Option<usize> {
-        CHAPTERS.iter().position(|chapter| chapter.story == self.choice.read().story)
+        PAGE_CHAPTERS.iter().position(|chapter| chapter.story == self.choice.read().story)
     }
 
     /// Returns true if a chapter is open, and its own moves are all that has changed it.

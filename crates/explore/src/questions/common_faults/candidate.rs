@@ -175,12 +175,25 @@ pub(super) fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, Pr
             let short = sizes::rounded_up(sizes::lease(scenario).scaled(1, 2)).max(Span::from_secs(5));
             lengths(Form::Failover, &[short, long.max(short.times(2)), long.max(short).times(4)])
         }
-        CommonFault::ClockSkew => skews(run, site).into_iter().map(|(form, on)| (form, on, long)).collect(),
+        CommonFault::ClockSkew => {
+            skews(run, site).into_iter().map(|(form, on)| (form, on, length_of_skew(form, long))).collect()
+        }
     }
 }
 
-/// Returns the skews for a site. The first one puts the clock ahead: by a jump of one lease if the wall clock decides
-/// something, and otherwise by a drift. A holder's clock that falls behind comes last, unless it times a leader lease.
+/// Returns the length in which a skew outlasts a `takeover`. A slow clock needs longer to fall behind by that much.
+fn length_of_skew(form: Form, takeover: Span) -> Span {
+    const MILLION: u64 = 1_000_000;
+    match form {
+        Form::Drift(ppm) if SLOW.contains(&ppm) => {
+            sizes::rounded_up(takeover.scaled(MILLION, ppm.unsigned_abs().into()))
+        }
+        _ => takeover,
+    }
+}
+
+/// Returns the skews for a site, first the one that is most likely to hurt. A clock that ends the leases of others goes
+/// ahead: by a jump of one lease if the wall clock decides something, and otherwise by a drift. A holder's clock falls behind.
 fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     let (clock, target) = (DecidingClock::of(run), site.process);
     let lease = sizes::rounded_up(sizes::lease(&run.scenario)).display_micros();
@@ -197,6 +210,10 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     if times_leader_lease(run, target) {
         skews.push((Form::Drift(HALF_SPEED), target));
     }
+    if site.is_fixed && acts_as_holder(run, &clock, target) {
+        let reads_wall = stops_by_wall(run, target) || (clock.is_wall && clock.owner == ClockOwner::Waiter);
+        skews.push((if reads_wall { Form::Jump(-lease) } else { Form::Drift(SLOW[0]) }, target));
+    }
     if run.topology.members.iter().any(|member| member.host == host && is_wall(member.process)) {
         skews.push((Form::Jump(lease), ahead));
     } else {
@@ -211,6 +228,13 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
         skews.extend(SLOW.map(|ppm| (Form::Drift(ppm), target)));
     }
     skews
+}
+
+/// Returns true for a worker whose clock matters most while it holds the lock. If waiters count the lease, that is only the first
+/// holder.
+fn acts_as_holder(run: &Run, clock: &DecidingClock, process: ProcessId) -> bool {
+    let is_first_holder = run.facts.beliefs.first().is_some_and(|hold| hold.worker == process);
+    group(run, process) == Group::Workers && (clock.owner != ClockOwner::Waiter || is_first_holder)
 }
 
 /// Returns true if leadership is the lock, and the host of a process measures a leader lease while it leads. A slow

@@ -127,6 +127,19 @@ impl PlaygroundGoal {
         self.start?.store
     }
 
+    /// Returns the index of the goal with this name.
+    pub fn index_of(name: &str) -> Option<usize> {
+        Self::ALL.iter().position(|goal| goal.name == name)
+    }
+
+    /// Turns the fence against an attack on or off. Each holder raises it before it reads.
+    ///
+    /// # Errors
+    /// If other edits have left no place for it.
+    pub fn switch_fence(document: &mut Document, is_on: bool) -> Result<(), Problem> {
+        [RepairCard::Fence, RepairCard::RaiseFirst].iter().try_for_each(|card| card.switch(document, is_on))
+    }
+
     /// Returns true if the work is done twice in `run`, the run of the document, and not without the faults of this goal.
     pub fn is_reached(&self, document: &Document, run: &Run) -> bool {
         if run.verdict.duplicates == 0 {
