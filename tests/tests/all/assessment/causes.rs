@@ -158,7 +158,13 @@ fn the_trace_alone_explains_the_stories() {
     // a second run shows that a setting matters: that the worker ignores its loss, or that the leader trusts its lease.
     assert_eq!(
         corrected,
-        ["redis-failover/no-token", "double-charge", "stale-read", "stale-read/read-index"]
+        [
+            "redis-failover/no-token",
+            "double-charge",
+            "stale-read",
+            "stale-read/read-index",
+            "lost-token/later"
+        ]
     );
 }
 

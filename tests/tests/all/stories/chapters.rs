@@ -70,7 +70,7 @@ fn each_chapter_names_a_goal_that_exists() {
 /// Each caption but the first is about the process of one step.
 #[test]
 fn a_narration_has_a_caption_for_each_step() {
-    let told: [&[&str]; 2] = [&["n1", "B", "B", "A"], &["n1", "n2", "B", "B", "A"]];
+    let told: [&[&str]; 2] = [&["n1", "A", "B", "A"], &["n1", "n2", "B", "B", "A"]];
     let narrated: Vec<_> = PAGE_CHAPTERS.iter().filter(|chapter| !chapter.narration.is_empty()).collect();
     assert_eq!(narrated.len(), told.len());
     for (chapter, told) in narrated.into_iter().zip(told) {
