@@ -170,6 +170,11 @@ fn a_duplicate_that_an_idempotency_key_absorbs_can_be_named() {
     check_seed(20_820_001_549);
 }
 
+#[test]
+fn a_partition_of_a_server_from_itself_does_not_hide_failed_attempts() {
+    check_seed(100_103_000_882);
+}
+
 fn check_seed(seed: u64) {
     let Dropped { name, run, .. } = drops_of([seed].into_iter()).next().unwrap();
     let mut violations = Violations::default();

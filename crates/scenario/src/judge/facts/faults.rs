@@ -44,6 +44,15 @@ impl Block {
         fault.at.or(by_end).map_or(self.from, |planned| planned.min(self.from))
     }
 
+    /// Returns false if the fault has found no process, no host and no link, like a partition of a server from itself.
+    pub(crate) fn has_target(&self) -> bool {
+        match &self.target {
+            FaultTarget::Processes(_) | FaultTarget::Host(_) => true,
+            FaultTarget::Links(links) => !links.is_empty(),
+            FaultTarget::NotFound => false,
+        }
+    }
+
     /// Returns true if the fault was in force at some time between two instants.
     pub(crate) fn overlaps(&self, from: SimTime, until: SimTime) -> bool {
         self.from <= until && self.until.is_none_or(|end| end >= from)

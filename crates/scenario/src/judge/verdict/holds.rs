@@ -195,9 +195,10 @@ impl Activity<'_> {
             Some(ended) => block.from <= until && ended >= from,
             None => block.from <= until && topology.fault(block.fault).span.is_some(),
         };
+        let is_disturbed = facts.blocks.iter().any(|block| block.has_target() && is_temporary(block));
         let progress = last_progress(facts, topology, lock);
         let count = lost().take_while(|(from, _)| progress.is_none_or(|at| at < *from)).count() as u64;
-        (count >= 3 && !lasts_longer && !facts.blocks.iter().any(is_temporary)).then_some(count)
+        (count >= 3 && !lasts_longer && !is_disturbed).then_some(count)
     }
 }
 
