@@ -1,6 +1,7 @@
 //! Properties of explanations, for documents with a further fault at a random time.
 
 use document::model::{EventKind, Scenario};
+use kernel::SimTime;
 use scenario::facts::Block;
 use scenario::why::causes;
 use scenario::{Run, Simulation, Trial};
@@ -100,6 +101,28 @@ fn a_fault_that_only_coincides_with_a_delivery_does_not_change_the_cause_of_a_de
     assert_eq!(with, plain);
 }
 
+/// Returns true if a target of a fault of the `plain` run comes back later in the run `with` a further one.
+fn prolongs_fault(with: &Run, plain: &Run) -> bool {
+    let end = |run: &Run, id: &str| {
+        let is_it = |block: &&Block| *run.topology.faults[usize::from(block.fault.0)].id == *id;
+        let block = run.facts.blocks.iter().find(is_it)?;
+        Some(run.facts.interval(block, &run.topology).until.unwrap_or(SimTime::NEVER))
+    };
+    plain.topology.faults.iter().any(|fault| end(with, &fault.id) > end(plain, &fault.id))
+}
+
+/// The added fault turns off the host of a server that is down.
+#[test]
+fn a_fault_that_prolongs_an_outage_moves_its_end_in_the_explanation() {
+    let (_, document, added) = runs_of([100_103_000_761].into_iter()).next().unwrap();
+    let scenario = document.scenario().unwrap();
+    let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| short_run(run).unwrap());
+    assert!(prolongs_fault(&with, &plain));
+    for (run, back) in [(with, 174.11), (plain, 59.0)] {
+        assert_eq!(times_in(&causes(&run).replace(';', "")).collect::<Vec<_>>(), [29.0, back]);
+    }
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
@@ -116,7 +139,7 @@ fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
         let Some((with, plain)) = short_run(&scenario).zip(short_run(&without(&scenario, &id))) else {
             continue;
         };
-        if history(&with) == history(&plain) {
+        if history(&with) == history(&plain) && !prolongs_fault(&with, &plain) {
             let (with, plain) = (causes(&with), causes(&plain));
             compared += u32::from(!plain.is_empty());
             if with != plain && faults_that_hide(&scenario, &id).is_empty() {
