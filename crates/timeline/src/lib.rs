@@ -33,10 +33,10 @@ pub use document::text::count as with_commas;
 pub use lanes::{Arrangement, Geometry, lanes_of_fault};
 pub use model::{
     BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, ClockLine,
-    DataBar, Detail, FailoverShade, FaultFamily, FenceLine, FencePart, Flight, FlightPath, Fold, Frame,
-    Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout, LeaderTermBand, LeaseBar, LeaseTick,
-    LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options, PieceShape,
-    Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene, SkewGap, StepBadge, Tick, Timing,
+    DataBar, Detail, EmptyReceipt, FailoverShade, FaultFamily, FenceLine, FencePart, Flight, FlightPath,
+    Fold, Frame, Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout, LeaderTermBand, LeaseBar,
+    LeaseTick, LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options,
+    PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene, SkewGap, StepBadge, Tick, Timing,
     TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption, colour_style, cone, describe,
     describe_receipts, in_flight, lock_caption, messages, role_caption, round_step, subjects, text_width,
     tone_style,

@@ -256,7 +256,7 @@ impl Run {
         Self {
             focus,
             basis,
-            terms: Terms::of(&scenario, &topology, &facts),
+            terms: Terms::of(&scenario, &topology, &facts).with_unfinished_jobs(&assessor.activity),
             scenario,
             topology,
             trace,

@@ -9,6 +9,7 @@ use stores::{ClaimMethod, Kind};
 
 use super::sentence::Phrase;
 use crate::judge::facts::{Facts, Write, WriteKind};
+use crate::judge::verdict::{Activity, unfinished_jobs};
 use crate::words::effects::repeats;
 use crate::words::phrases::{effect_words, quantity};
 use crate::world::topology::{Group, Topology};
@@ -49,6 +50,7 @@ pub struct StoreTerms {
     are_given: bool,
     adds_effects: bool,
     repeats_by_item: bool,
+    never_written: Vec<u32>,
 }
 
 /// Words for what a store checks, as it is set up.
@@ -164,6 +166,11 @@ impl StoreTerms {
         self.repeats_by_item
     }
 
+    /// Returns the indices of the items that the store lacks, and that no worker will write.
+    pub fn never_written(&self) -> &[u32] {
+        &self.never_written
+    }
+
     /// Names the effects of the accepted writes: "customers charged".
     pub fn effects(&self) -> String {
         if self.are_given { format!("{} {}", self.noun, self.verb) } else { "items written".to_owned() }
@@ -238,6 +245,7 @@ impl Terms {
                 are_given,
                 adds_effects: !is_updated && facts.writes.iter().any(has_effects),
                 repeats_by_item: store.kind != StoreKind::IdGenerator,
+                never_written: Vec::new(),
             }
         };
         let uses_tokens = |store: &Store| match store.kind {
@@ -259,6 +267,16 @@ impl Terms {
             stores: topology.stores.iter().zip(&scenario.store).map(store).collect(),
             shared_digits: shared_digits(facts),
         }
+    }
+
+    /// Adds the items that are missing in the jobs which no worker will finish.
+    pub(crate) fn with_unfinished_jobs(mut self, activity: &Activity<'_>) -> Self {
+        for job in unfinished_jobs(activity) {
+            if let Some(store) = self.stores.iter_mut().find(|store| store.process == job.store) {
+                store.never_written = job.missing_items(activity.facts);
+            }
+        }
+        self
     }
 
     /// Returns the name of the lock service at the start of a sentence.

@@ -67,17 +67,6 @@ fn row(lane: &Lane, (from_top, height): (f64, f64)) -> (f64, f64) {
     (lane.body.y + from_top, lane.body.y + from_top + height)
 }
 
-/// Returns the time at which the lock service ended the lease of `belief`; `None` if the lease did
-/// not end, or if the service grants no leases.
-fn record_end(builder: &LayoutBuilder<'_>, belief: &Belief) -> Option<SimTime> {
-    let facts = builder.scene.facts;
-    match facts.lease_of(belief) {
-        Some(lease) => lease.end(builder.scene.end).map(|(at, _)| at),
-        // The lock service granted the lock to others, but never to this worker.
-        None => facts.newest_lease(&belief.lock, belief.from).map(|_| belief.from),
-    }
-}
-
 /// Returns true if a holder's client runs and renews its lease throughout an interval.
 fn keeps_renewing(scene: &Scene<'_>, belief: &Belief, from: SimTime, until: SimTime) -> bool {
     let Scene { facts, topology, .. } = *scene;
@@ -98,7 +87,12 @@ fn keeps_renewing(scene: &Scene<'_>, belief: &Belief, from: SimTime, until: SimT
 
 /// Adds a pale bar for the time in which a worker has the lock after the end of its program.
 fn unreleased(builder: &mut LayoutBuilder<'_>, belief: &Belief, from: SimTime, until: SimTime) {
-    let until = record_end(builder, belief).map_or(until, |gone| gone.min(until)).max(from);
+    let until = builder
+        .scene
+        .facts
+        .record_end(belief, builder.scene.end)
+        .map_or(until, |gone| gone.min(until))
+        .max(from);
     let (Some((index, lane)), Some((x0, x1))) = (builder.lane(belief.worker), builder.x_range(from, until))
     else {
         return;
@@ -126,7 +120,7 @@ fn unreleased(builder: &mut LayoutBuilder<'_>, belief: &Belief, from: SimTime, u
 
 fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
     let Some((lane_index, lane)) = builder.lane(belief.worker) else { return };
-    let gone = record_end(builder, belief);
+    let gone = builder.scene.facts.record_end(belief, builder.scene.end);
     let (top, bottom) = row(&lane, builder.sizes.belief);
     let shows_stop = builder.scene.shows(belief.worker, until)
         && belief.stops.last().is_some_and(|stop| stop.at <= until)

@@ -163,7 +163,7 @@ fn growth(
 fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[&Write]) {
     let mut in_view = writes
         .iter()
-        .filter(|write| builder.scene.is_damaged_by(write))
+        .filter(|write| builder.scene.shows_damage_of(write))
         .filter_map(|write| Some((write, builder.x(write.at)?)));
     let Some((write, x)) = in_view.next() else { return };
     let text = match builder.scene.facts.overwritten_by(write) {
@@ -172,11 +172,7 @@ fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
         }
         Some(_) | None => "the data is damaged".to_owned(),
     };
-    if store.terms.adds_effects() {
-        receipts::damage_label(builder, store, &[&text, "damage"], x);
-    } else {
-        damage_label(builder, store, &text, x);
-    }
+    damage_label(builder, store, &text, x);
 }
 
 /// Names the damage in its bar, which begins at `x`, or else below the data.

@@ -9,7 +9,7 @@ use crate::build::stores::StoreLane;
 use crate::model::contents::Contents;
 use crate::model::labels::width;
 use crate::model::receipt::Items;
-use crate::model::{Captions, Hue, LabelStyle, Mark, Point, Receipt, Rect};
+use crate::model::{Captions, EmptyReceipt, Hue, LabelStyle, Mark, Point, Receipt, Rect};
 use crate::placement::{HALF_LINE, Obstacle, REQUIRED, beside};
 
 /// Distance between two receipts, and between the rows.
@@ -20,6 +20,8 @@ const PADDING: f64 = 5.0;
 const HEIGHT_MAX: f64 = 36.0;
 /// Number of receipts up to which each gets an arrow.
 const ARROWS_MAX: usize = 12;
+/// Number of items that are never written up to which each gets a receipt.
+const EMPTY_MAX: usize = 8;
 
 /// Returns the row of the first receipts, or else of the repeats.
 pub(super) fn row(store: &StoreLane<'_>, are_repeats: bool) -> Rect {
@@ -104,7 +106,38 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
             receipt(builder, store, slot, before.min(after));
         }
     }
+    empty_receipts(builder, store);
     caption(builder, store);
+}
+
+/// Adds the items that are never written. They have no time, so they stand at the end of the first row that has room.
+fn empty_receipts(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let missing = || Items::never_written(builder.scene, store.terms);
+    let Some(range) = missing().reduce(Items::followed_by) else { return };
+    let each: Vec<String> = missing().take(EMPTY_MAX + 1).map(Items::text).collect();
+    let as_one = vec![range.text()];
+    let choices = if each.len() > EMPTY_MAX { vec![as_one] } else { vec![each, as_one] };
+    let width_of = |text: &String| text_width(builder, text) + 2.0 * PADDING;
+    let place = [false, true].into_iter().find_map(|is_lower| {
+        let row = row(store, is_lower);
+        let free_from = in_row(builder, store.index, is_lower).last().map_or(row.x, |last| last.rect.right());
+        choices.iter().find_map(|texts| {
+            let x = row.right() - texts.iter().map(|text| GAP + width_of(text)).sum::<f64>();
+            (free_from <= x).then_some((Rect { x, w: 0.0, ..row }, texts))
+        })
+    });
+    let Some((start, texts)) = place else { return };
+    let mut rect = start;
+    for text in texts {
+        rect = Rect { x: rect.right() + GAP, w: text_width(builder, text) + 2.0 * PADDING, ..rect };
+        builder.space.occupy(Obstacle::Solid, rect);
+        builder.contents.empty_receipts.push(EmptyReceipt { lane: store.index, rect, text: text.clone() });
+    }
+    let all = start.with(&rect);
+    builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &["never written"], &|width| {
+        let below = Point { x: all.right() - width, y: store.below_data() };
+        [vec![below], beside(all, width)].concat()
+    });
 }
 
 /// Adds a receipt, which can grow by `room` on each side.

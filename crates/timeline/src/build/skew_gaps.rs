@@ -93,10 +93,13 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
     if builder.is_after_until(second) {
         return;
     }
-    let (name, length) = (builder.scene.topology.name(lease.worker), rounded_length(second.since(first)));
+    let name = builder.scene.topology.name(lease.worker);
+    // A length would compete with that by which the lease has ended early, which counts to another instant.
     let (long, short) = if is_late {
-        (format!("{name} expected to hold it {length} longer"), format!("{name} expected {length} more"))
+        let until = rounded_length(stop.since(SimTime::ZERO));
+        (format!("{name} expected to hold it until {until}"), format!("expected until {until}"))
     } else {
+        let length = rounded_length(second.since(first));
         (format!("{name} would stop {length} early"), format!("{length} early"))
     };
     let frame = Rect { x: x0, w: x1 - x0, ..lock.rect };

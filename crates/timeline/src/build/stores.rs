@@ -207,6 +207,11 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
 /// The result of a repeat about which there is nothing else to say.
 pub(super) const REPEATED: &str = "repeated write accepted";
 
+/// Returns true if a write repeats its effects because the answer to its first attempt did not come in time.
+pub(super) fn is_retry(scene: &Scene<'_>, write: &Write) -> bool {
+    write.duplicates > 0 && scene.facts.follows_timeout(write)
+}
+
 /// Returns the result of a write, with what the store compared where possible.
 pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
     let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
@@ -232,6 +237,10 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
             "old epoch: a majority rejected".to_owned()
         }
         (false, ..) => format!("{refusal}, rejected"),
+        (true, ..) if follows_marker && !write.stale && !write.unlocked => {
+            "marker expired: duplicate".to_owned()
+        }
+        (true, ..) if is_retry(scene, write) => "retry after a timeout accepted".to_owned(),
         (true, Some(token), Some(fence)) if write.stale && token == fence => {
             "stale, but not below the fence: accepted".to_owned()
         }
@@ -240,7 +249,6 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         }
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
-        (true, ..) if follows_marker => "marker expired: duplicate".to_owned(),
         (true, ..) if write.duplicates > 0 => REPEATED.to_owned(),
         (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
         (true, ..) => "accepted".to_owned(),

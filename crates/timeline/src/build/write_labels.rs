@@ -6,7 +6,7 @@ use scenario::focus::{MarkSubject, WriteRole};
 use scenario::terms::Check;
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::stores::{REPEATED, StoreLane, verdict};
+use crate::build::stores::{REPEATED, StoreLane, is_retry, verdict};
 use crate::model::labels::plate;
 use crate::model::{Captions, Detail, LabelStyle, Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
 use crate::placement::{DISPLACES_ARROWS, HALF_LINE, LOWEST_PRIORITY, LabelRequest};
@@ -254,7 +254,9 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>) -> bool {
         if long == REPEATED && arrow.store.terms.adds_effects() && builder.scene.detail != Detail::All {
             return true;
         }
-        if write.stale && write.accepted {
+        if is_retry(builder.scene, write) {
+            &[&long, "retry, accepted", "retry"]
+        } else if write.stale && write.accepted {
             &[&long, "stale, accepted", "accepted"]
         } else if role_of(builder.scene, nth) == Some(WriteRole::Overwrite) {
             &[&long, "overwrites"]

@@ -8,7 +8,7 @@ use scenario::terms::Check;
 use scenario::{Group, StepSubject};
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::stores::StoreLane;
+use crate::build::stores::{StoreLane, is_retry};
 use crate::build::write_labels::role_of;
 use crate::build::{fence, receipts};
 use crate::model::{Captions, Detail, LabelStyle, Mark, MarkKind, MarkSource, MarkTone, Point, Scene};
@@ -26,6 +26,9 @@ const NAMED_MAX: usize = 12;
 /// Number after which only steps do. Each label is compared with all of their arrows.
 const OUTCOMES_MAX: usize = 32;
 
+/// Tone of a write, and true if it is a retry.
+type Outcome = (MarkTone, bool);
+
 /// Writes of one worker to a store so far.
 struct Sender {
     worker: ProcessId,
@@ -35,8 +38,8 @@ struct Sender {
     has_item: bool,
     /// Index of the mark that the next write may join.
     open: Option<usize>,
-    /// Tone and x coordinate of the last decisive write with a label.
-    labelled: Option<(MarkTone, f64)>,
+    /// Outcome and x coordinate of the last decisive write with a label.
+    labelled: Option<(Outcome, f64)>,
 }
 
 /// Adds the writes to a store, and to `named` the indices of the marks that get labels.
@@ -86,8 +89,9 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         if is_ordinary && sender.open.is_some_and(|open| join(&mut builder.layout.marks[open], &mark)) {
             continue;
         }
+        let outcome = (mark.tone, is_retry(builder.scene, write));
         let is_apart =
-            |(tone, before): (MarkTone, f64)| tone != mark.tone || (has_all && x - before >= LABELS_APART);
+            |(last, before): (Outcome, f64)| last != outcome || (has_all && x - before >= LABELS_APART);
         let has_verdict = is_decisive && sender.labelled.is_none_or(is_apart);
         mark.is_prominent = is_first || has_verdict;
         // Captions above the lanes leave no room for arrows that explain nothing.
@@ -117,7 +121,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         }
         sender.open = is_ordinary.then(|| builder.layout.marks.len() - 1);
         if has_verdict {
-            sender.labelled = Some((mark.tone, x));
+            sender.labelled = Some((outcome, x));
         }
         let has_room = has_all && !is_narrow && named.len() < NAMED_MAX;
         if is_step || (has_verdict && named.len() < OUTCOMES_MAX) || (is_first && has_room) {

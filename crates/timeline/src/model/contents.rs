@@ -1,6 +1,6 @@
 //! The contents of the stores and their fences, and the work that puts them at risk.
 
-use crate::model::{Layout, Mark, Point, Receipt, Rect};
+use crate::model::{EmptyReceipt, Layout, Mark, Point, Receipt, Rect};
 
 /// A store's fence while it has one number. The higher the number, the higher the part.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -15,6 +15,7 @@ pub struct FencePart {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Contents {
     pub(crate) receipts: Vec<Receipt>,
+    pub(crate) empty_receipts: Vec<EmptyReceipt>,
     /// Writes that lead to a receipt and explain nothing else. Only their arrows are painted.
     pub(crate) arrows: Vec<Mark>,
     /// Lines from the writes that a store has answered from its idempotency keys to the receipts of their items.
@@ -27,6 +28,11 @@ impl Layout {
     /// Returns the receipts of the stores whose writes add effects. They are painted in place of those stores' [`data`](Self::data).
     pub fn receipts(&self) -> impl Iterator<Item = &Receipt> {
         self.folds.iter().flat_map(|fold| &fold.contents.receipts)
+    }
+
+    /// Returns the receipts of the items that are never written.
+    pub fn empty_receipts(&self) -> impl Iterator<Item = &EmptyReceipt> {
+        self.folds.iter().flat_map(|fold| &fold.contents.empty_receipts)
     }
 
     /// Returns the parts of the fences of the stores that check tokens. They are painted in place of those stores'

@@ -45,7 +45,7 @@ pub use self::layout::{
     WaitLine,
 };
 pub use self::options::{Captions, Options};
-pub use self::receipt::{Receipt, describe_receipts};
+pub use self::receipt::{EmptyReceipt, Receipt, describe_receipts};
 pub use self::ruler::{ClockLine, Reading};
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;

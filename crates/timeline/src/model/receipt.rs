@@ -3,6 +3,7 @@
 use document::text::{count, join_words};
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{Write, WriteKind};
+use scenario::terms::StoreTerms;
 
 use crate::model::{Hue, Point, Rect, Scene};
 
@@ -28,6 +29,16 @@ pub struct Receipt {
 
 impl Receipt {
     pub(crate) const FONT_SIZE: f64 = 12.0;
+}
+
+/// An item that no worker will write, or several that have no room for one each.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct EmptyReceipt {
+    pub lane: usize,
+    pub rect: Rect,
+    /// The number of the item, or a range such as "#3–40".
+    pub text: String,
 }
 
 /// Accepted items, in order of time.
@@ -74,20 +85,29 @@ impl Items {
                 begun.until = at;
                 begun.repeated += repeated;
             } else {
-                let order = Order::Consecutive;
-                all.push(Self {
-                    writer,
-                    from: at,
-                    until: at,
-                    first: item,
-                    last: item,
-                    count: 1,
-                    order,
-                    repeated,
-                });
+                all.push(Self::one(item, writer, at, repeated));
             }
         }
         all
+    }
+
+    /// Returns each item that no worker will write. A lesson that hides the end of the run has none.
+    pub(crate) fn never_written(scene: &Scene<'_>, store: &StoreTerms) -> impl Iterator<Item = Self> {
+        let (items, at) = (if scene.until.is_none() { store.never_written() } else { &[] }, scene.end);
+        items.iter().map(move |&item| Self::one(item, None, at, 0))
+    }
+
+    const fn one(item: u32, writer: Option<ProcessId>, at: SimTime, repeated: u64) -> Self {
+        Self {
+            writer,
+            from: at,
+            until: at,
+            first: item,
+            last: item,
+            count: 1,
+            order: Order::Consecutive,
+            repeated,
+        }
     }
 
     pub(crate) fn followed_by(self, later: Self) -> Self {
@@ -148,6 +168,9 @@ pub fn describe_receipts(scene: &Scene<'_>) -> String {
             sentences.push(format!("{name} accepted {first}, and again {again}."));
         } else if !first.is_empty() {
             sentences.push(format!("{name} accepted {first}."));
+        }
+        if let Some(missing) = Items::never_written(scene, store).reduce(Items::followed_by) {
+            sentences.push(format!("{name} never got {}.", missing.text()));
         }
     }
     sentences.join(" ")

@@ -4,7 +4,7 @@ use document::ClockTime;
 use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
 use scenario::facts::{Facts, Write};
 use scenario::focus::FocusMark;
-use scenario::terms::Terms;
+use scenario::terms::{StoreTerms, Terms};
 use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology, WaitPart};
 
 use crate::model::{Detail, Frame, View};
@@ -44,6 +44,12 @@ impl<'a> Scene<'a> {
     /// Returns true if a write does damage. A compare-and-set can accept a stale write in a run without any.
     pub(crate) fn is_damaged_by(&self, write: &Write) -> bool {
         write.does_damage() && self.focus.is_none_or(|focus| focus.tone == Tone::Bad)
+    }
+
+    /// Returns true if the picture of a write's store shows its damage. Receipts show only repeats.
+    pub(crate) fn shows_damage_of(&self, write: &Write) -> bool {
+        let has_receipts = self.terms.store(write.store).is_some_and(StoreTerms::adds_effects);
+        self.is_damaged_by(write) && (!has_receipts || write.duplicates > 0)
     }
 
     /// Returns the scene with all lanes and every detail.

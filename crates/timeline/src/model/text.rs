@@ -112,6 +112,9 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
             rect(&one.rect)
         )?;
     }
+    for one in layout.empty_receipts() {
+        writeln!(text, "{} empty receipt {}: {}", names[one.lane], one.text, rect(&one.rect))?;
+    }
     for bar in layout.work_after_loss() {
         writeln!(text, "work after a loss: {}", rect(bar))?;
     }

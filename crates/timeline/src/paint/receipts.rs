@@ -1,7 +1,7 @@
 //! Draws receipts, and the lines that join them.
 
 use super::{Align, Pen, Text, Tint};
-use crate::model::{Layout, Point, Receipt, Rect};
+use crate::model::{EmptyReceipt, Layout, Point, Receipt, Rect};
 
 /// Usual width of a tooth of the torn edge, and the largest number of teeth.
 const TOOTH: f64 = 9.0;
@@ -57,14 +57,24 @@ pub(super) fn paper(pen: &mut dyn Pen, receipt: &Receipt) {
 
 pub(super) fn receipt(pen: &mut dyn Pen, receipt: &Receipt) {
     paper(pen, receipt);
-    let centre = receipt.rect.centre();
+    number(pen, &receipt.text, receipt.rect, if receipt.repeated > 0 { Tint::OnHue } else { Tint::Ink });
+}
+
+pub(super) fn empty(pen: &mut dyn Pen, receipt: &EmptyReceipt) {
+    pen.with_dashes(3.0, 2.0, |pen| pen.line(&outline(receipt.rect.grown(-0.5, -0.5)), 1.0, Tint::InkSoft));
+    number(pen, &receipt.text, receipt.rect, Tint::InkSoft);
+}
+
+fn number(pen: &mut dyn Pen, text: &str, paper: Rect, tint: Tint) {
+    let centre = paper.centre();
+    let at = Point { y: centre.y - depth(paper) / 4.0, ..centre };
     pen.text(&Text {
-        text: &receipt.text,
-        at: Point { y: centre.y - depth(receipt.rect) / 4.0, ..centre },
+        text,
+        at,
         align: Align::Middle,
         size: Receipt::FONT_SIZE,
         bold: true,
-        tint: if receipt.repeated > 0 { Tint::OnHue } else { Tint::Ink },
+        tint,
         halo: None,
     });
 }

@@ -3,7 +3,7 @@
 use super::skews::SKEW;
 use super::{Align, Pen, Text, Tint, receipts, steps};
 use crate::model::labels::plate;
-use crate::model::{Hue, Label, LabelStyle, Layout, Point, Receipt, Rect, StepBadge};
+use crate::model::{EmptyReceipt, Hue, Label, LabelStyle, Layout, Point, Receipt, Rect, StepBadge};
 
 /// A label, a receipt or the number of a step. A curtain never cuts one: it appears whole, or not at all.
 #[derive(Clone, Copy)]
@@ -11,6 +11,7 @@ pub(crate) enum Inscription<'a> {
     Number(&'a StepBadge),
     Label(&'a Label),
     Receipt(&'a Receipt),
+    EmptyReceipt(&'a EmptyReceipt),
 }
 
 impl<'a> Inscription<'a> {
@@ -19,6 +20,7 @@ impl<'a> Inscription<'a> {
         layout
             .receipts()
             .map(Self::Receipt)
+            .chain(layout.empty_receipts().map(Self::EmptyReceipt))
             .chain(layout.steps.iter().map(Self::Number))
             .chain(labels.map(Self::Label))
     }
@@ -28,6 +30,7 @@ impl<'a> Inscription<'a> {
         match self {
             Self::Number(badge) => badge.anchor.x,
             Self::Receipt(receipt) => layout.scale.x(receipt.items.until),
+            Self::EmptyReceipt(receipt) => receipt.rect.right(),
             Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
         }
     }
@@ -36,6 +39,7 @@ impl<'a> Inscription<'a> {
         match self {
             Self::Number(badge) => steps::badge(pen, badge),
             Self::Receipt(receipt) => receipts::receipt(pen, receipt),
+            Self::EmptyReceipt(receipt) => receipts::empty(pen, receipt),
             Self::Label(each) => label(pen, layout, each),
         }
     }

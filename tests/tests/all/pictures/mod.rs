@@ -2,6 +2,7 @@
 
 mod arrangements;
 mod arrows;
+mod expiries;
 mod exports;
 mod focus;
 mod layouts;

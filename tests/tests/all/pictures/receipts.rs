@@ -132,6 +132,60 @@ fn the_result_of_a_falling_write_waits_for_its_arrival() {
     }
 }
 
+/// A's lease ends early, and B crashes before its first write.
+fn stale_writes_without_repeats() -> Run {
+    let faults = r#"[{ id = "j", kind = "clock-jump", on = "n1", at = "5.5s", by = "5s" },
+        { id = "b", kind = "crash", on = "B", at = "5.9s" }]"#;
+    played(STORY, None, &[("fault", faults)]).explained()
+}
+
+#[test]
+fn each_item_has_a_receipt_or_an_empty_one() {
+    let crashes = r#"[{ id = "a", kind = "crash", on = "A", at = "7s" }, { id = "b", kind = "crash", on = "B", at = "1s" }]"#;
+    let run = played(STORY, None, &[("fault", crashes)]);
+    let whole = layout(&Scene::of(&run), &options_for(&Frame::all(&run), SIZES[2]));
+    assert_eq!(receipts(&whole, false), [("#1", A), ("#2", A)]);
+    assert_eq!(whole.empty_receipts().map(|one| &*one.text).collect::<Vec<_>>(), ["#3", "#4", "#5", "#6"]);
+    for size in SIZES {
+        let layout = layout(&Scene::of(&run), &options_for(&Frame::all(&run), size));
+        assert!(layout.empty_receipts().count() > 0);
+        assert!(
+            layout.empty_receipts().all(|empty| layout.receipts().all(|one| !one.rect.overlaps(&empty.rect)))
+        );
+    }
+    // The rest of this job is still to come.
+    assert_eq!(picture(&played(STORY, Some("healthy"), &[("duration", "7s")])).empty_receipts().count(), 0);
+}
+
+#[test]
+fn receipts_without_a_repeat_get_no_label_of_damage() {
+    let run = stale_writes_without_repeats();
+    assert!(run.verdict.corrupting > 0 && run.verdict.duplicates == 0, "{:?}", run.verdict);
+    let layout = picture(&run);
+    let top = layout.receipts().next().unwrap().rect.y;
+    assert!(layout.labels.iter().all(|label| label.style != LabelStyle::MarkHarmful || label.at.y < top));
+}
+
+#[test]
+fn a_retry_has_another_label_than_a_stale_write() {
+    let harmful = |run: &Run| -> Vec<String> {
+        let layout = picture(run);
+        let top = layout.receipts().next().unwrap().rect.y;
+        let labels = layout
+            .labels
+            .into_iter()
+            .filter(|label| label.style == LabelStyle::MarkHarmful && label.at.y < top);
+        labels.map(|label| label.text).collect()
+    };
+    let slow = r#"[{ id = "slow", kind = "pause", on = "billing", at = "3s", for = "2500ms" }]"#;
+    let resends =
+        [("fault", slow), ("worker.A.store_timeout", "1s"), ("worker.A.on_store_timeout", "resend")];
+    let run = played("playground", None, &resends).explained();
+    assert!(run.facts.writes.iter().any(|write| write.stale && run.facts.follows_timeout(write)));
+    let of_stale_writes = harmful(&played(STORY, None, &[]).explained());
+    assert!(harmful(&run).iter().any(|text| !of_stale_writes.contains(text)), "{:?}", harmful(&run));
+}
+
 #[test]
 fn the_sentences_are_those_of_the_golden_file() {
     let line = |story| format!("{story}: {}\n", describe_receipts(&Scene::of(&played(story, None, &[]))));

@@ -87,6 +87,16 @@ impl Facts {
         self.leases.get(belief.lease?)
     }
 
+    /// Returns the time from which the lock service does not back a belief, if that comes by `until`. Returns `None` if the
+    /// service grants no leases.
+    pub fn record_end(&self, belief: &Belief, until: SimTime) -> Option<SimTime> {
+        match self.lease_of(belief) {
+            Some(lease) => lease.end(until).map(|(at, _)| at),
+            // The lock service granted the lock to others, but never to this worker.
+            None => self.newest_lease(&belief.lock, belief.from).map(|_| belief.from),
+        }
+    }
+
     /// Returns the block of a fault; `None` if the fault did not begin.
     pub(crate) fn block(&self, fault: FaultId) -> Option<&Block> {
         self.blocks.iter().find(|block| block.fault == fault)
@@ -119,7 +129,7 @@ impl Facts {
     }
 
     /// Returns true if a worker has sent a write again for lack of an answer, although its store had accepted the first.
-    pub(crate) fn follows_timeout(&self, write: &Write) -> bool {
+    pub fn follows_timeout(&self, write: &Write) -> bool {
         self.store_waits.iter().any(|wait| {
             let is_in_wait = |sent: &Write| {
                 (sent.worker, sent.store) == (wait.worker, wait.store)

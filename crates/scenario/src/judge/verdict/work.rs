@@ -22,6 +22,19 @@ impl UnfinishedJob {
     pub(crate) fn missing(self) -> u64 {
         u64::from(self.items.saturating_sub(self.done).max(1))
     }
+
+    /// Returns the indices of the items of which the store has accepted no part.
+    pub(crate) fn missing_items(self, facts: &Facts) -> Vec<u32> {
+        let mut is_written = vec![false; self.items as usize];
+        for write in facts.writes.iter().filter(|write| write.store == self.store && write.accepted) {
+            if let WriteKind::Item { item, .. } = write.kind
+                && let Some(is_written) = is_written.get_mut(item as usize)
+            {
+                *is_written = true;
+            }
+        }
+        (0..self.items).filter(|item| !is_written[*item as usize]).collect()
+    }
 }
 
 /// Returns the jobs that are not done and that no worker will finish, in the order of their stores.

@@ -73,20 +73,29 @@ pub fn leases(run: &Run) -> Vec<LeaseSeries> {
     let mut all: Vec<LeaseSeries> = run.facts.leases.iter().map(|lease| scene.on_record(lease)).collect();
     for belief in &run.facts.beliefs {
         let side = scene.believed(belief);
-        match belief.lease.and_then(|index| all.get_mut(index)) {
-            Some(lines) => lines.beliefs.push(side),
-            None => all.push(LeaseSeries {
+        let index = belief.lease.unwrap_or_else(|| {
+            all.push(LeaseSeries {
                 lock: belief.lock.clone(),
                 worker: belief.worker,
                 token: belief.token,
-                beliefs: vec![side],
+                beliefs: Vec::new(),
                 record: None,
                 disagreements: Vec::new(),
-            }),
-        }
+            });
+            all.len() - 1
+        });
+        let gone = run.facts.record_end(belief, scene.end).map(|at| at.max(side.from));
+        let unbacked = gone.filter(|from| *from < side.until);
+        all[index].disagreements.extend(unbacked.map(|from| Disagreement {
+            from,
+            until: side.until,
+            believed: true,
+        }));
+        all[index].beliefs.push(side);
     }
     for lines in &mut all {
-        lines.disagreements = disagreements(&lines.beliefs, lines.record.as_ref());
+        lines.disagreements.extend(only_on_record(&lines.beliefs, lines.record.as_ref()));
+        kernel::order::by_key(&mut lines.disagreements, |disagreement| disagreement.from);
     }
     all
 }
@@ -109,7 +118,7 @@ struct SetLimit {
 
 impl SeriesBuilder<'_> {
     fn on_record(&self, lease: &Lease) -> LeaseSeries {
-        let ended = lease.ended.map(|(at, _)| at);
+        let ended = lease.end(self.end).map(|(at, _)| at);
         let set = |deadline: &Deadline| {
             let Deadline { set, reading, on_wall, until, server, .. } = *deadline;
             SetLimit { at: set, by: server, reading, on_wall, comes: until }
@@ -163,16 +172,11 @@ impl SeriesBuilder<'_> {
 
 type Stretch = (SimTime, SimTime);
 
-fn disagreements(beliefs: &[LeaseView], record: Option<&LeaseView>) -> Vec<Disagreement> {
+fn only_on_record(beliefs: &[LeaseView], record: Option<&LeaseView>) -> Vec<Disagreement> {
     let stretch = |side: &LeaseView| (side.from, side.until);
     let believed: Vec<Stretch> = beliefs.iter().map(stretch).collect();
-    let recorded: Vec<Stretch> = record.map(stretch).into_iter().collect();
-    let say = |believed| move |(from, until)| Disagreement { from, until, believed };
-    let mut disagreements: Vec<Disagreement> =
-        subtract(&believed, &recorded).into_iter().map(say(true)).collect();
-    disagreements.extend(subtract(&recorded, &believed).into_iter().map(say(false)));
-    kernel::order::by_key(&mut disagreements, |disagreements| disagreements.from);
-    disagreements
+    let unused = subtract(record.map(stretch).as_slice(), &believed);
+    unused.into_iter().map(|(from, until)| Disagreement { from, until, believed: false }).collect()
 }
 
 /// Returns the parts of `these` that overlap none of `those`. `those` must be sorted and must not
