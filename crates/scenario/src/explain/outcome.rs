@@ -4,7 +4,7 @@ use kernel::{ProcessId, SimTime};
 
 use super::Explainer;
 use crate::explain::overlaps::{first_concurrent_work, first_overlap};
-use crate::judge::assessment::{Assessor, Finding};
+use crate::judge::assessment::{Assessor, Finding, Unsettled, UnsettledSubject};
 use crate::judge::facts::{Ending, Lease, Write, WriteKind};
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::judge::verdict::{Activity, Hold, LostBy, regressions, unfinished_jobs, valid_rejections};
@@ -64,11 +64,7 @@ impl<'a> Subject<'a> {
         let original = if is_valid_repeat { writes.find(|first| of(first) == of(write)) } else { None };
         // A write is repeated because of what happened to its first writer.
         let first = original.unwrap_or(write);
-        let hold = activity.holds.iter().rfind(|Hold { belief, .. }| {
-            (belief.worker, Some(belief.grant)) == (first.worker, first.under)
-                && belief.from <= first.sent
-                && activity.topology.lock_of(first.store) == Some(&belief.lock)
-        });
+        let hold = hold_of(activity, first);
         let lease = hold.and_then(|hold| activity.facts.lease_of(hold.belief));
         Self { at: write.at, worker: Some(first.worker), lease, hold, write: Some(write), original }
     }
@@ -93,8 +89,17 @@ impl<'a> Subject<'a> {
     }
 }
 
+/// Returns the hold under which a write was sent.
+pub(super) fn hold_of<'a>(activity: &'a Activity<'a>, write: &Write) -> Option<&'a Hold<'a>> {
+    activity.holds.iter().rfind(|Hold { belief, .. }| {
+        (belief.worker, Some(belief.grant)) == (write.worker, write.under)
+            && belief.from <= write.sent
+            && activity.topology.lock_of(write.store) == Some(&belief.lock)
+    })
+}
+
 pub(crate) fn of<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> (Outcome, Subject<'a>) {
-    first_case(assessor, finding).unwrap_or_else(|| (Outcome::Uneventful, uneventful(&assessor.activity)))
+    first_case(assessor, finding).unwrap_or_else(|| (Outcome::Uneventful, uneventful(assessor)))
 }
 
 fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outcome, Subject<'a>)> {
@@ -169,8 +174,9 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
 }
 
 /// Returns the subject of a run without a failure: the first holder that lost its lock, or else the first that a
-/// fault affected, or else the first holder.
-fn uneventful<'a>(activity: &'a Activity<'a>) -> Subject<'a> {
+/// fault affected, or else the one that can still lose it, or else the first holder.
+fn uneventful<'a>(assessor: &'a Assessor<'a>) -> Subject<'a> {
+    let activity = &assessor.activity;
     let Activity { facts, topology, holds, end, .. } = activity;
     let is_affected = |hold: &&Hold<'_>| {
         let (worker, until) = (hold.belief.worker, hold.until.unwrap_or(*end));
@@ -180,7 +186,14 @@ fn uneventful<'a>(activity: &'a Activity<'a>) -> Subject<'a> {
             .any(|one| facts.blocks_at(one, topology.host_of(one), hold.belief.from, until).next().is_some())
     };
     let lost = holds.iter().filter(|hold| hold.lost.is_some()).min_by_key(|hold| hold.lost.map(|(at, _)| at));
-    let Some(hold) = lost.or_else(|| holds.iter().find(is_affected)).or(holds.first()) else {
+    let at_risk = || {
+        let (Unsettled::LeaseRunsOut, UnsettledSubject::Worker(worker)) = assessor.unsettled()? else {
+            return None;
+        };
+        holds.iter().rfind(|hold| hold.belief.worker == worker)
+    };
+    let Some(hold) = lost.or_else(|| holds.iter().find(is_affected)).or_else(at_risk).or(holds.first())
+    else {
         return Subject { at: *end, ..Subject::default() };
     };
     let ended = facts.lease_of(hold.belief).and_then(|lease| lease.ended);

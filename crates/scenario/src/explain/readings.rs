@@ -2,8 +2,8 @@
 
 use kernel::{ProcessId, SimTime, Span};
 
-use super::Explainer;
 use super::deciding_clock::{ClockOwner, DecidingClock};
+use super::{Explainer, wait};
 use crate::judge::facts::{Ending, Stop};
 
 /// Least error of a clock that the rounded times of a sentence show.
@@ -62,7 +62,8 @@ impl<'a> Explainer<'a> {
             (ClockOwner::Waiter, Ending::Replaced) => self.next_lease()?.worker,
             _ => return None,
         };
-        self.reading(process, at, clock.is_wall)
+        let is_down = wait::Stop::of(self.assessor, process, at) == Some(wait::Stop::Down);
+        self.reading(process, at, clock.is_wall).filter(|_| !is_down)
     }
 
     /// Returns the time by which a server's clock has cut the subject's lease short.

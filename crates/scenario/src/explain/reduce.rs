@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::candidates::{Candidate, Removal};
+use super::comparison::Comparison;
 use super::outcome::Outcome;
 use super::trials::Trials;
 use crate::judge::assessment::Finding;
@@ -13,7 +14,7 @@ use crate::judge::assessment::Finding;
 /// Returns `None` if the budget is spent. The undecided candidates then keep their estimates.
 pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> Option<()> {
     let own = trials.own.clone();
-    // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
+    // Of candidates that each suffice and rank alike below, the one remains that the trace suggests, and then the earliest.
     let mut order: Vec<usize> = (0..candidates.len()).collect();
     kernel::order::by_key(&mut order, |index| {
         (candidates[*index].is_cause, Reverse((candidates[*index].at, *index)))
@@ -64,9 +65,25 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
             candidate.is_cause = !only_blocks && !is_side_effect && !trials.is_idle_as_long(without);
         }
     }
-    // If a setting suffices, a fault that leaves the outcome as it is does not take its place.
-    kernel::order::by_key(&mut optional, |index| !candidates[*index].is_fault());
+    // The last that suffices remains: a setting, or else the fault that has ended the subject's lease.
+    let mut enders = Vec::new();
+    for &index in &optional {
+        if optional.len() > 1
+            && candidates[index].is_fault()
+            && ends_lease(trials, &candidates[index], index)?
+        {
+            enders.push(index);
+        }
+    }
+    kernel::order::by_key(&mut optional, |index| (!candidates[*index].is_fault(), enders.contains(index)));
     keep_enough(trials, candidates, removed, &optional)
+}
+
+/// Returns true if the subject loses its lock later, or not at all, without a candidate.
+fn ends_lease(trials: &mut Trials<'_>, candidate: &Candidate, index: usize) -> Option<bool> {
+    let (explainer, without) = (trials.explainer, trials.without(&[index])?);
+    let comparison = Comparison::of(&trials.own, &without.result, candidate.at, explainer.scenario);
+    Some(explainer.brings_loss(&comparison.changes))
 }
 
 fn has_no_effect(trials: &mut Trials<'_>, removed: &[usize], index: usize) -> Option<bool> {

@@ -76,6 +76,9 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
         if candidate.is_cause && without.result.findings.size(own.finding()) == 0 {
             attribution.needed.push(candidate.clone());
         }
+        let is_skew = explainer
+            .block_of(candidate)
+            .is_some_and(|block| explainer.topology.fault(block.fault).is_skew());
         // A wrong clock has no role. It is a step if it hastened the loss.
         let mut is_step = is_behind_loss;
         if let Some(block) = explainer.block_of(candidate) {
@@ -92,7 +95,6 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             if longer.is_some() != needs_longer || longer_without.is_some() != needs_longer_without {
                 (longer, longer_without) = (None, None);
             }
-            let is_skew = explainer.topology.fault(block.fault).is_skew();
             let explains_expiry =
                 (is_skew || comparison.changes_leader()) && explainer.moves_expiry(&comparison.changes);
             let explains_takeover = explainer.affects_group(block, Group::LockService)
@@ -124,7 +126,8 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
         if (is_step || explains_loss) && !candidate.is_cause {
             attribution.influences.push(candidate.clone());
         }
-        if is_behind_loss && (is_step || candidate.is_cause) {
+        // A skew that is no cause has at most moved the loss.
+        if is_behind_loss && (candidate.is_cause || (is_step && !is_skew)) {
             attribution.behind_loss.push(candidate.clone());
         }
     }
@@ -323,7 +326,7 @@ impl Explainer<'_> {
     }
 
     /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.
-    fn brings_loss(&self, changes: &[Change]) -> bool {
+    pub(super) fn brings_loss(&self, changes: &[Change]) -> bool {
         let Some((mut at, by)) = self.loss() else { return false };
         if let (LostBy::Holder(_), Some((end, _))) =
             (by, self.subject.hold.and_then(|hold| hold.belief.ended))

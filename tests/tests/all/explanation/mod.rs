@@ -7,5 +7,6 @@ mod effects;
 mod examples;
 mod mechanisms;
 mod sentences;
+mod sequence;
 mod truth;
 mod waits;

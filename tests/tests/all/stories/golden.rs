@@ -35,6 +35,7 @@ fn no_golden_file_is_without_its_story() {
             "receipts.txt",
             "remedy-ranks.txt",
             "sentences.txt",
+            "sequence.txt",
             "agreement.txt",
             "attribution.txt",
             "truth.txt",

@@ -154,3 +154,15 @@ fn readings_votes_and_reasons_are_true() {
     assert!(refuted.is_empty(), "{}", refuted.join("\n"));
     assert!(forms.len() >= 10, "only these forms were checked: {forms:?}");
 }
+
+#[test]
+fn a_leader_that_is_down_does_not_fail_to_confirm_its_leadership() {
+    let story = fencepost_tests::case("raft", None).document.to_toml();
+    for (at, was_running) in [("5s", false), ("5.2s", false), ("5.4s", true)] {
+        let text = format!("{story}\n[[fault]]\nid = 'down'\nkind = 'failover'\nat = '{at}'\nfor = '6s'");
+        let run = fencepost_tests::run_text(&text).explained();
+        let claims = banner_claims(&run, &run.banner(Move::Opened).cause);
+        assert!(claims.iter().all(|(_, is_true)| *is_true), "{at}: {claims:?}");
+        assert_eq!(claims.iter().any(|(form, _)| *form == "unconfirmed leader"), was_running, "{at}");
+    }
+}

@@ -2,8 +2,8 @@
 
 use fencepost_tests::explained::{numbers, runs, text_of};
 use kernel::Span;
-use scenario::facts::{Ending, Write, WriteKind};
-use scenario::{FaultRole, Run, StepSubject, Tone, Trial, simulate};
+use scenario::facts::{Ending, Lease, Write, WriteKind};
+use scenario::{FaultRole, FocusStep, Run, StepSubject, Tone, Trial, simulate};
 use timeline::{Frame, Options, Scene, layout};
 
 use super::drops::{Dropped, aimed_drops, drops};
@@ -49,6 +49,28 @@ fn repeated_steps(run: &Run) -> Vec<String> {
         matches!(step.subject, StepSubject::Fault(_)) && steps[..*nth].iter().any(|one| one.text == step.text)
     });
     repeated.map(|(_, step)| format!("twice: {}", step.text)).collect()
+}
+
+/// Finds a write under a grant that the steps lack, although they have an earlier grant of its lock.
+fn grant_defects(run: &Run) -> Vec<String> {
+    let (facts, steps) = (&run.facts, &run.focus.steps);
+    let lacks_grant = |(place, step): &(usize, &FocusStep)| {
+        let StepSubject::Write(index) = step.subject else { return false };
+        let write = &facts.writes[index];
+        let lock = run.topology.lock_of(write.store);
+        let mut leases =
+            facts.leases.iter().filter(|lease| Some(&lease.lock) == lock && !lease.beliefs.is_empty());
+        let is_own = |lease: &&Lease| (lease.worker, Some(lease.grant)) == (write.worker, write.under);
+        let Some(own) = leases.clone().find(is_own) else { return false };
+        let is_told = |lease: &Lease| {
+            let mut said = steps[..=*place].iter().flat_map(|step| statements(&step.text));
+            said.any(|one| one.at.is(lease.granted))
+        };
+        !is_told(own) && leases.any(|earlier| earlier.granted < own.granted && is_told(earlier))
+    };
+    // An election stands for the grant of its term.
+    let found = steps.iter().enumerate().filter(|_| !run.topology.tokens_are_terms).filter(lacks_grant);
+    found.map(|(_, step)| format!("no step has the grant of: {}", step.text)).collect()
 }
 
 fn is_late(run: &Run, write: &Write) -> bool {
@@ -177,6 +199,7 @@ fn causes_and_steps_agree_with_the_run_and_its_picture() {
             event_defects,
             picture_defects,
             repeated_steps,
+            grant_defects,
             write_defects,
             cause_defects,
             expiry_defects,

@@ -94,12 +94,14 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         .cause(Sign::ForgottenOrRegression, "Redis syncs its disk only once a second")
         .warning(Rule::LockLostOnRestart, restart_loses));
     risk!(RedisReplicated as s if s.persistence != Persistence::Always => persistence = Persistence::Always;
-        remedy(Remedy::Persistence, "always").warning(Rule::LockLostOnRestart, restart_loses));
-    risk!(RedisReplicated as s if s.wait == 0 => wait = 1; cause(Sign::Forgotten, is_asynchronous));
+        remedy(Remedy::Persistence, "always")
+        .cause(Sign::ForgottenInRestart, "Redis does not sync each change to its disk")
+        .warning(Rule::LockLostOnRestart, restart_loses));
+    risk!(RedisReplicated as s if s.wait == 0 => wait = 1; cause(Sign::ForgottenByReplica, is_asynchronous));
     risk!(RedisReplicated as s if s.min_replicas == 0 => min_replicas = 1; remedy(Remedy::MinReplicas, "1"));
     risk!(Felix as s if s.consistency == Consistency::Leader => consistency = Consistency::Quorum;
         remedy(Remedy::WaitForReplicas, "quorum")
-        .cause(Sign::Forgotten, is_asynchronous)
+        .cause(Sign::ForgottenByReplica, is_asynchronous)
         .warning(Rule::LockLostOnFailover, &format!("A broker that becomes the owner does not have {}, and grants them again.", latest())));
     risk!(Felix as s if s.consistency == Consistency::Memory => consistency = Consistency::Quorum;
         remedy(Remedy::WaitForReplicas, "quorum").cause(Sign::Forgotten, "Felix keeps nothing on disk"));

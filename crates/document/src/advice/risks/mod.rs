@@ -76,6 +76,10 @@ pub enum Sign {
     StaleAccepted,
     /// The store rejected a valid write.
     ValidRejected,
+    /// Another server took over without the grant.
+    ForgottenByReplica,
+    /// The leading server came back without the grant.
+    ForgottenInRestart,
 }
 
 impl<T> Risk<T> {

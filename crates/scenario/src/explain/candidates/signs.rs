@@ -5,14 +5,14 @@ use document::risks::Sign;
 use kernel::{ProcessId, SimTime};
 
 use super::{Candidate, Cause, Explainer, Removal};
-use crate::judge::facts::{Ending, Lease, Loss};
+use crate::judge::facts::{Ending, LeaderTerm, Lease, Loss};
 use crate::judge::verdict::{LostBy, regressions, valid_rejections};
 
 impl Explainer<'_> {
     /// Adds the risky settings of the lock service.
     pub(super) fn lock_settings(&self, all: &mut Vec<Candidate>) {
         for risk in self.scenario.lock_risks() {
-            let cause = risk.cause.filter(|(sign, _)| *sign != Sign::Forgotten || self.may_have_forgotten());
+            let cause = risk.cause.filter(|(sign, _)| self.is_possible(*sign));
             all.extend(cause.map(|(sign, text)| {
                 Candidate::setting(
                     SimTime::ZERO,
@@ -21,6 +21,18 @@ impl Explainer<'_> {
                     Removal::Lock(risk.reset),
                 )
             }));
+        }
+    }
+
+    /// Returns false if the run lacks the event through which the setting with this sign does harm.
+    fn is_possible(&self, sign: Sign) -> bool {
+        let mut successions = self.facts.leader_terms.windows(2);
+        let is_restart = |terms: &[LeaderTerm]| terms[0].process == terms[1].process;
+        match sign {
+            Sign::Forgotten => self.may_have_forgotten(),
+            Sign::ForgottenByReplica => !successions.all(is_restart) && self.may_have_forgotten(),
+            Sign::ForgottenInRestart => successions.any(is_restart) && self.may_have_forgotten(),
+            _ => true,
         }
     }
 
@@ -57,7 +69,9 @@ impl Explainer<'_> {
             Sign::NoHolder => subject.hold.is_none(),
             Sign::NoGrant => subject.hold.is_some() && subject.lease.is_none(),
             Sign::Deleted => matches!(ending, Some(Ending::Deleted(by)) if by != ProcessId::NONE),
-            Sign::Forgotten => ending == Some(Ending::Forgotten),
+            Sign::Forgotten | Sign::ForgottenByReplica | Sign::ForgottenInRestart => {
+                ending == Some(Ending::Forgotten)
+            }
             Sign::TokenRegression => self.has_regression(),
             Sign::ForgottenOrRegression => shows(Sign::Forgotten) || self.has_regression(),
             Sign::ConnectionClosed => ending == Some(Ending::Disconnected),

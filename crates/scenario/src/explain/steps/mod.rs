@@ -4,6 +4,7 @@ mod clocks;
 mod event;
 mod faults;
 mod followed;
+mod gaps;
 mod groups;
 mod leaders;
 mod leases;
@@ -17,6 +18,7 @@ mod writes;
 use kernel::{FaultId, ProcessId, SimTime};
 
 pub(crate) use self::event::{Event, Fact, Sending};
+pub(crate) use self::gaps::Gap;
 pub(crate) use self::groups::{GroupKind, WriteGroup};
 pub(crate) use self::leaders::new_leader_in;
 use super::readings::Reading;
@@ -69,6 +71,8 @@ pub(crate) struct Step<'a> {
     pub(crate) reading: Option<Reading>,
     /// The time between the end of the previous lease and the step's grant, with its main reason.
     pub(crate) delay: Option<(Idle<'a>, Reason<'a>)>,
+    /// The grants since the previous step without which this one would mislead.
+    pub(crate) gap: Option<Gap<'a>>,
     pub(crate) subject: StepSubject,
     /// The counted writes for which the step stands.
     pub(crate) group: Option<WriteGroup>,
@@ -108,20 +112,25 @@ impl<'a> Explainer<'a> {
         }
         steps.readings();
         steps.merge_faults();
+        steps.close_gaps();
         steps.all
     }
 }
 
 /// Returns the most important steps in order of time.
 pub(crate) fn listed<'s, 'a>(steps: &'s [Step<'a>]) -> Vec<&'s Step<'a>> {
-    let mut all: Vec<_> = steps.iter().filter(|step| step.rank != Rank::Unlisted).enumerate().collect();
+    listed_places(steps).into_iter().map(|place| &steps[place]).collect()
+}
+
+fn listed_places(steps: &[Step<'_>]) -> Vec<usize> {
+    let mut all: Vec<_> = steps.iter().enumerate().filter(|(_, step)| step.rank != Rank::Unlisted).collect();
     kernel::order::by_key(&mut all, |(place, step)| (step.rank, *place));
     let wanted = all.iter().filter(|(_, step)| step.rank != Rank::Filler).count();
     // Faults that share a step each have a block, so they leave the picture no more room for fillers.
     let further_faults = all.iter().map(|(_, step)| step.further_faults).sum();
     all.truncate(wanted.clamp(FILLED.saturating_sub(further_faults), STEPS_MAX));
     kernel::order::by_key(&mut all, |(place, step)| (step.fact.at, *place));
-    all.into_iter().map(|(_, step)| step).collect()
+    all.into_iter().map(|(place, _)| place).collect()
 }
 
 /// Collects the steps. Each module adds those of one subject.
@@ -141,6 +150,7 @@ impl<'a> Steps<'a> {
             check: None,
             reading: None,
             delay: None,
+            gap: None,
             subject,
             group: None,
             is_link: false,

@@ -18,7 +18,15 @@ impl<'a> Steps<'a> {
         let explainer = self.explainer;
         let Some(write) = explainer.subject.write else {
             let last = self.last_instant();
-            if let Some(next) = explainer.facts.writes.iter().filter(is_item).find(|next| next.sent > last) {
+            // A write under another lock would seem to follow from the subject's.
+            let is_of_lock = |store| {
+                explainer
+                    .subject
+                    .lease
+                    .is_none_or(|lease| explainer.topology.lock_of(store) == Some(&lease.lock))
+            };
+            let mut items = explainer.facts.writes.iter().filter(is_item);
+            if let Some(next) = items.find(|next| next.sent > last && is_of_lock(next.store)) {
                 self.add_write(Rank::Filler, Event::Wrote(next), next);
             }
             return;

@@ -2,14 +2,15 @@
 
 use actors::types::{Msg, SimTypes};
 use document::model::Lock;
-use kernel::{InputKind, ProcessId, Record, RecordKind, SimTime, Trace};
-use locks::RequestPurpose;
+use kernel::{InputKind, ProcessId, Record, RecordKind, SimTime, Trace, Wall};
+use locks::{ClockReading, RequestPurpose};
 
 use super::lock::deadline_at;
-use super::{MOMENT, Part, Reason, obstacles_in};
+use super::{MOMENT, Part, Reason, contains, obstacles_in};
+use crate::explain::deciding_clock::{ClockOwner, DecidingClock};
 use crate::judge::assessment::Assessor;
-use crate::judge::facts::is_timed_by_workers;
-use crate::judge::verdict::Period;
+use crate::judge::facts::{Clocks, IncidentKind, is_timed_by_workers};
+use crate::judge::verdict::{Activity, Period};
 
 /// An event between a client and the lock service.
 #[derive(Clone, Copy, PartialEq)]
@@ -76,7 +77,7 @@ impl<'a> Attempts<'a> {
         Self { run, lock, worker, intervals }
     }
 
-    pub(super) fn parts(&self, (from, until): Period) -> Vec<Part<'a>> {
+    pub(super) fn parts(&self, (from, until): Period, clocks: &Clocks<'_>) -> Vec<Part<'a>> {
         let (facts, worker) = (self.run.activity.facts, self.worker);
         let later = &self.intervals[self.intervals.partition_point(|interval| interval.until <= from)..];
         let intervals = &later[..later.partition_point(|interval| interval.from < until)];
@@ -87,7 +88,14 @@ impl<'a> Attempts<'a> {
         edges.extend(
             facts.newest_lease(self.lock, from).and_then(|lease| facts.leases[lease].ended).map(|(at, _)| at),
         );
+        let own_count = self.own_count((from, until), clocks);
+        edges.extend(own_count.into_iter().flat_map(|(first, last)| [first, last]));
         let reason_at = |at: SimTime| {
+            if contains(own_count.as_slice(), at)
+                && let Some(reason) = self.refusal(at)
+            {
+                return Some(reason);
+            }
             let Some(now) = intervals[..intervals.partition_point(|interval| interval.from <= at)].last()
             else {
                 return self.refusal(at);
@@ -110,6 +118,29 @@ impl<'a> Attempts<'a> {
             }
         };
         obstacles_in((from, until), edges, &|at| Some(reason_at(at).unwrap_or(Reason::Unknown))).concat()
+    }
+
+    /// Returns the time in which the waiter takes the newest lease for valid, if its clock decides that. It counts the lease
+    /// from the answer in which it first saw the last renewal, or else compares the expiry with its wall clock.
+    fn own_count(&self, (from, until): Period, clocks: &Clocks<'_>) -> Option<Period> {
+        let Activity { facts, topology, .. } = self.run.activity;
+        let clock = DecidingClock::in_facts(&self.run.scenario.lock, facts);
+        if clock.owner != ClockOwner::Waiter {
+            return None;
+        }
+        let lease = &facts.leases[facts.newest_lease(self.lock, from)?];
+        let (deadline, host) = (deadline_at(lease, from)?, topology.host_of(self.worker));
+        if clock.is_wall {
+            let expiry = ClockReading::Wall(Wall::from_micros(deadline.reading));
+            let is_known = deadline.on_wall && !clocks.lines(host).is_empty();
+            return is_known.then(|| (from, clocks.when(host, from, expiry)));
+        }
+        let seen = facts.incidents.iter().rfind(|read| {
+            matches!(read.what, IncidentKind::LockHeld { is_record: true, .. })
+                && read.process == self.worker
+                && (deadline.set..until).contains(&read.at)
+        })?;
+        Some((seen.at, clocks.after(host, seen.at, deadline.until.since(deadline.set))))
     }
 
     fn pause(&self, pause: &Interval) -> Reason<'a> {

@@ -62,7 +62,7 @@ impl<'a> Wait<'a> {
         let mut attempts = Map::new();
         for (worker, period) in gaps.into_iter().flat_map(|gap| waiters.turns(gap)) {
             let own = attempts.entry(worker).or_insert_with(|| Attempts::of(run, trace, idle.lock, worker));
-            parts.extend(own.parts(period));
+            parts.extend(own.parts(period, &clocks));
         }
         kernel::order::by_key(&mut parts, |part| part.from);
         Self { idle, parts: joined(parts) }

@@ -59,6 +59,15 @@ impl<'a> Clocks<'a> {
         })
     }
 
+    /// Returns true if a host's clocks measure every length of time correctly.
+    pub(super) fn keeps_time(&self, host: HostId) -> bool {
+        match self.lines(host) {
+            [] => true,
+            [only] => only.rate == Some(Rate::NOMINAL),
+            _ => false,
+        }
+    }
+
     fn mono_at(&self, host: HostId, at: SimTime) -> Mono {
         let line = self.lines(host).iter().rfind(|line| line.from <= at);
         line.expect("a host has clocks from the start").mono_at(at)

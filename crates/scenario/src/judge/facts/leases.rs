@@ -83,7 +83,8 @@ pub struct Deadline {
     /// True if the deadline is on the wall clock, false if on the monotonic clock.
     pub on_wall: bool,
     /// True time at which the clock reaches the reading. After the end of the simulation, the clock
-    /// is assumed to keep its rate. If the workers judge the expiry, an error of the server's clock does not count.
+    /// is assumed to keep its rate. An error of the server's clock does not count while that server is down, or if the
+    /// workers judge the expiry.
     pub until: SimTime,
     pub by: DeadlineBy,
     pub server: ProcessId,

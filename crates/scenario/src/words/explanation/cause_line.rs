@@ -180,7 +180,7 @@ impl<'a> Line<'a> {
             (Outcome::Abandoned(_), _) => {
                 let is_vacant = has_only_leaders(self.run.scenario) && self.run.next_lease().is_none();
                 [
-                    self.end_of_work(),
+                    self.rejected_token().or_else(|| self.end_of_work()),
                     Some(Phrase::words(if is_vacant {
                         "nobody took over"
                     } else {
@@ -190,7 +190,7 @@ impl<'a> Line<'a> {
             }
             (Outcome::LateWrite, _) => [
                 self.loss(),
-                self.stopped_service()
+                self.nobody_could_take_over(subject.at)
                     .or_else(|| self.never_granted())
                     .or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
             ],
@@ -215,7 +215,7 @@ impl<'a> Line<'a> {
                 let Some((fact, first)) =
                     self.fact(|event| matches!(event, Event::NeverReads(_))).zip(subject.original)
                 else {
-                    return [release, write];
+                    return [release.or_else(|| self.rejected_token()), write];
                 };
                 let owner = if first.worker == fact.process {
                     "its own".to_owned()
@@ -226,8 +226,11 @@ impl<'a> Line<'a> {
                 [release.or_else(|| self.loss()), Some(repeat)]
             }
             (Outcome::Uneventful, None) => {
-                let protection =
-                    self.concurrent_work().or_else(|| self.protection()).or_else(|| self.never_granted());
+                let protection = self
+                    .concurrent_work()
+                    .or_else(|| self.protection())
+                    .or_else(|| self.nobody_could_take_over(self.run.activity.end))
+                    .or_else(|| self.never_granted());
                 match self.said(|event| matches!(event, Event::Renewed)).or_else(|| self.loss()) {
                     Some(lock) => {
                         [Some(lock), protection.or_else(|| self.handover()).or_else(|| self.no_successor())]
@@ -241,7 +244,7 @@ impl<'a> Line<'a> {
                 [
                     if is_forgotten { self.loss() } else { None },
                     regression.map(|(higher, lower)| {
-                        self.no_higher_token(higher.granted, lower, lower.token == higher.token)
+                        self.no_higher_token(higher.granted, Some(higher), lower, lower.token == higher.token)
                     }),
                 ]
             }
@@ -339,11 +342,11 @@ impl<'a> Line<'a> {
             faults.retain(|block| causes.contains(block));
         }
         // Only the wrong clocks together explain by how much a lease has ended before its time.
-        if run.expired_early().is_some() {
+        let is_skew_of_server =
+            |block: &&Block| self.is_skew(block) && run.affects_group(block, Group::LockService);
+        if faults.iter().any(is_skew_of_server) && run.expired_early().is_some() {
             let mut skews = self.faults_behind(influences, at, by);
-            skews.retain(|block| {
-                self.is_skew(block) && run.affects_group(block, Group::LockService) && !faults.contains(block)
-            });
+            skews.retain(|block| is_skew_of_server(block) && !faults.contains(block));
             faults.extend(skews);
         }
         // A crash takes the place of the pause that it ends.
@@ -491,11 +494,14 @@ impl<'a> Line<'a> {
     fn never_granted(&self) -> Option<Phrase> {
         self.steps.iter().find_map(|Step { fact, .. }| {
             let Event::NeverGranted { lock, still_waits } = fact.event else { return None };
-            let verb = if still_waits { "was still waiting for" } else { "never got" };
-            Some(Phrase::by(
-                self.run.name(fact.process),
-                format!("{verb} {}", lock_name(self.run.scenario, lock)),
-            ))
+            let (run, lock) = (self.run, lock_name(self.run.scenario, lock));
+            let is_down = Stop::of(run.assessor, fact.process, run.activity.end) == Some(Stop::Down);
+            let rest = match (is_down, still_waits) {
+                (true, _) => format!("went down before it got {lock}"),
+                (false, true) => format!("was still waiting for {lock}"),
+                (false, false) => format!("never got {lock}"),
+            };
+            Some(Phrase::by(run.name(fact.process), rest))
         })
     }
 
@@ -529,8 +535,15 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// Says that the grant `next` has no higher token than that of an `earlier` time, and names a restart of its server in between.
-    fn no_higher_token(&mut self, earlier: SimTime, next: &Lease, is_same: bool) -> Phrase {
+    /// Says that the grant `next` has no higher token than the `grant` of an `earlier` time. Names a restart of its server in
+    /// between, or else the copy which that server lacked.
+    fn no_higher_token(
+        &mut self,
+        earlier: SimTime,
+        grant: Option<&Lease>,
+        next: &Lease,
+        is_same: bool,
+    ) -> Phrase {
         let run = self.run;
         let text = Phrase::by(
             run.name(next.worker),
@@ -544,7 +557,10 @@ impl<'a> Line<'a> {
                 && run.kind(block) != FaultKind::Restore
                 && run.affects(block, server)
         });
-        let Some(restart) = restart else { return text };
+        let Some(restart) = restart else {
+            let Some(promotion) = grant.and_then(|grant| self.lost_count(grant, server)) else { return text };
+            return text.join(", because ", &promotion);
+        };
         self.faults.push(restart);
         text.then(&format!(" from the restarted {}", run.name(server)))
     }

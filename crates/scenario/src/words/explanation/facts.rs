@@ -6,7 +6,7 @@ use kernel::{ProcessId, SimTime};
 use super::Narrator;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
-use crate::explain::steps::{Event, Fact};
+use crate::explain::steps::{Event, Fact, Gap};
 use crate::judge::assessment::NOTABLE_IDLE;
 use crate::judge::facts::{
     Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write,
@@ -232,6 +232,14 @@ impl Narrator<'_> {
 
     pub(super) fn stale_read(self, read: StaleRead<'_>) -> Phrase {
         Phrase::by(self.run.name(read.server), format!("served a stale read at {}", instant(read.at)))
+    }
+
+    pub(super) fn gap(self, Gap { last, others }: Gap<'_>) -> Phrase {
+        let mut when = format!("at {}", instant(last.granted));
+        if others > 0 {
+            when += &format!(", after {}", plural(others as u64, "other grant", "other grants"));
+        }
+        Phrase::by(self.run.name(last.worker), self.acquired(last, &when))
     }
 
     /// Returns the words for a grant after the name of its worker.

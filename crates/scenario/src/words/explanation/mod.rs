@@ -52,17 +52,10 @@ impl<'a> Narrator<'a> {
             None => self.fact_with_clock(&step.fact, step.reading),
         };
         let joined = step.joined.iter().fold(first, |all, next| all.join(separator, &self.fact(next)));
-        if let Some((idle, reason)) = step.delay {
-            return format!(
-                "{} Before that, {}.",
-                joined.sentence(),
-                WaitWords { run: self.run.assessor, idle }.text(reason)
-            );
-        }
-        match step.group.as_ref().and_then(writes::total) {
-            Some(total) => format!("{} {total}", joined.sentence()),
-            None => joined.sentence(),
-        }
+        let delay = step.delay.map(|(idle, reason)| WaitWords { run: self.run.assessor, idle }.text(reason));
+        let before = step.gap.map(|gap| self.gap(gap)).or(delay).map(|text| format!("Before that, {text}."));
+        let total = step.group.as_ref().and_then(writes::total);
+        [Some(joined.sentence()), before, total].into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
     /// Describes a cause, without a full stop.

@@ -80,6 +80,7 @@ impl Fold<'_> {
     pub(super) fn process_crashed(&mut self, id: RecordId, at: SimTime, process: ProcessId) {
         self.leader_term_ends(process, at);
         self.campaign_ends(process, at);
+        self.unwatch_deadlines(process, at);
         let worker = self.topology.lock_owner(process);
         if process != worker && !self.is_crashed(worker, at) {
             // The worker still believes in its locks, or waits for them.

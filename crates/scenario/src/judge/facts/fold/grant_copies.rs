@@ -116,6 +116,31 @@ impl Fold<'_> {
             copies.remove(record, &mut self.facts.grant_copies);
         }
         self.end_invalid_grants(id, record, Ending::Forgotten);
+        self.move_copies(record.process, &mut |fold, deadline| fold.watched_again(deadline, record.at));
+    }
+
+    /// Gives the copies of a server other ends, and their grants the deadlines that follow from them.
+    pub(super) fn move_copies(
+        &mut self,
+        server: ProcessId,
+        end: &mut dyn FnMut(&mut Self, &Deadline) -> SimTime,
+    ) {
+        let mut all = std::mem::replace(&mut self.copies, Map::new());
+        for (_, copies) in all.iter_mut() {
+            let Some(deadline) = copies.by_server.get_mut(&server) else { continue };
+            let until = end(self, deadline);
+            if std::mem::replace(&mut deadline.until, until) == until {
+                continue;
+            }
+            copies.end_copy(server, until, &mut self.facts.grant_copies);
+            if let Some(lease) = copies.index.map(|index| &mut self.facts.leases[index])
+                && let (None, Some(last)) = (lease.ended, lease.deadlines.last_mut())
+                && let Some(deadline) = copies.deadline(self.topology.grant_quorum)
+            {
+                *last = Deadline { set: last.set, record: last.record, ..deadline };
+            }
+        }
+        self.copies = all;
     }
 
     /// Ends the grants that have too few copies left.

@@ -1,7 +1,7 @@
 //! Leases and beliefs.
 
 use document::model::Shape;
-use kernel::{Mono, ProcessId, Record, RecordId, SimTime, Span};
+use kernel::{Mono, ProcessId, Record, RecordId, SimTime};
 use locks::{ClockReading, DeadlineBasis, EndReason, Freed, GrantId, Granted, HolderState, LeaseId};
 
 use super::Fold;
@@ -293,33 +293,6 @@ impl Fold<'_> {
         self.forgotten(id, record, leases.iter().map(|(lease, ..)| lease));
     }
 
-    /// Corrects the deadlines of servers that are down when another one takes over. They have not read their clocks since
-    /// they crashed, so a later skew has ended no lease.
-    fn undo_skews_after_crashes(&mut self, successor: ProcessId, now: SimTime) {
-        for place in self.index.open.clone() {
-            if let Some(deadline) = self.facts.leases[place].deadlines.last()
-                && deadline.server != successor
-                && let Some(until) = self.expiry_as_of_crash(deadline, now)
-                && let Some(last) = self.facts.leases[place].deadlines.last_mut()
-            {
-                last.until = until;
-            }
-        }
-    }
-
-    fn expiry_as_of_crash(&self, deadline: &Deadline, now: SimTime) -> Option<SimTime> {
-        let host = self.host(deadline.server);
-        let mut faults = self.facts.blocks_at(deadline.server, host, now, now);
-        let crash = faults.find(|block| self.topology.fault(block.fault).kind.is_crash())?.from;
-        let lines = self.clocks.lines(host);
-        let is_skewed_later = lines.iter().any(|line| crash < line.from && line.from <= deadline.until);
-        if self.timing.is_timed_by_workers || !is_skewed_later {
-            return None;
-        }
-        let left = deadline.reading - self.clocks.micros_at(host, crash, deadline.on_wall)?;
-        Some(crash + Span::from_micros(left.try_into().ok()?))
-    }
-
     /// Ends all grants that the responsible server does not know. `knows` has the leases that it
     /// knows.
     fn forgotten<'l>(
@@ -330,15 +303,13 @@ impl Fold<'_> {
     ) {
         let newest = self.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
         let is_deposed = newest.is_some_and(|leader_term| leader_term.process != record.process);
-        if !is_deposed {
-            self.undo_skews_after_crashes(record.process, record.at);
-        }
         let known: Vec<&LeaseId> = knows.collect();
         for place in self.index.open.clone() {
             let (lease, server) = &mut self.index.lease_records[place];
             if known.contains(&&*lease) {
                 if !is_deposed {
                     *server = record.process;
+                    self.resume_deadline(place, id, record);
                 }
             // A deposed server can lose only the grants that it still kept itself.
             } else if !is_deposed || *server == record.process {

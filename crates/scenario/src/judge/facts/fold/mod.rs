@@ -1,5 +1,6 @@
 //! Derives the facts in one pass over the trace.
 
+mod downtime;
 mod effects;
 mod faults;
 mod grant_copies;
@@ -68,6 +69,7 @@ fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Fa
         facts: Facts::default(),
         index: FactIndex::default(),
         copies: Map::new(),
+        unwatched: Map::new(),
         asked: RequestMap::new(),
         open_requests: Map::new(),
         applied: Map::new(),
@@ -126,6 +128,8 @@ struct Fold<'a> {
     index: FactIndex,
     /// Copies of each grant, for Redlock and handover.
     copies: Map<(Key, GrantId), GrantCopies>,
+    /// Deadlines whose server is down, by their records, each with the instant at which its wrong clock reaches it.
+    unwatched: Map<RecordId, SimTime>,
     asked: RequestMap<SentRequest>,
     /// Request for whose answer each worker waits.
     open_requests: Map<ProcessId, OpenRequest>,

@@ -1,17 +1,18 @@
 //! Says how a change of the leader cost the subject its lock, or why it did no harm.
 
-use document::model::{FaultKind, Lock, Reads};
+use document::model::{FaultKind, Lock, Reads, RedisToken};
 use document::text::{possessive, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Line;
+use crate::explain::Explainer;
 use crate::explain::leaders::commits_by_majority;
 use crate::explain::outcome::Outcome;
 use crate::explain::roles::FaultRole;
 use crate::explain::steps::new_leader_in;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::{Block, DeadlineBy, Ending, LeaseFate, Loss, Write};
-use crate::judge::verdict::LostBy;
+use crate::judge::facts::{Block, DeadlineBy, Ending, Lease, LeaseFate, Loss, Write};
+use crate::judge::verdict::{LostBy, regressions, valid_rejections};
 use crate::words::phrases::leader_role;
 use crate::words::sentence::Phrase;
 
@@ -28,12 +29,8 @@ impl Line<'_> {
             // The new leader implies a failover.
             let mut others = faults.to_vec();
             others.retain(|block| run.kind(block) != FaultKind::Failover);
-            let lag = self
-                .deciding_lag()
-                .map(|lag| format!("lagged by {} and ", rounded_length(lag)))
-                .unwrap_or_default();
-            let text = format!("{lag}became {} with no copy of {holder} lock", leader_role(run.topology));
-            return Some(Phrase::by(name, text).then(&self.during(&others, at, Some(name))));
+            let promotion = self.promotion_without(run.subject.lease?, leader.term.process, "lock");
+            return Some(promotion.then(&self.during(&others, at, Some(name))));
         }
         if matches!(by, LostBy::Service(Ending::Expired))
             && let Some(lease) = run.subject.lease
@@ -83,10 +80,43 @@ impl Line<'_> {
         new_leader_in(self.steps).is_some_and(|leader| leader.fate == Some(LeaseFate::Lost))
     }
 
-    /// Returns the lag of the replicas, if the primary went down before it was due to send them the subject's grant.
-    fn deciding_lag(&self) -> Option<Span> {
+    /// Says that a server took over without a lease, for which the sentence has this `noun`.
+    fn promotion_without(&self, lease: &Lease, server: ProcessId, noun: &str) -> Phrase {
+        let (run, holder) = (self.run, possessive(self.run.name(lease.worker)));
+        let lag = self.deciding_lag(lease).map(|lag| format!("lagged by {} and ", rounded_length(lag)));
+        let (lag, role) = (lag.unwrap_or_default(), leader_role(run.topology));
+        Phrase::by(run.name(server), format!("{lag}became {role} with no copy of {holder} {noun}"))
+    }
+
+    /// Says why the counter of a promoted `replica` has not counted a grant, unless the subject's loss is that promotion.
+    pub(super) fn lost_count(&self, grant: &Lease, replica: ProcessId) -> Option<Phrase> {
         let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
-        let (lease, lag) = (self.run.subject.lease?, redis.lag.0);
+        let is_told = self.is_lost_by_new_leader()
+            && self.run.subject.ended().is_some_and(|(_, how)| how == Ending::Forgotten);
+        let is_of_other_server = grant.deadlines.first()?.server != replica;
+        (redis.token == RedisToken::Counter && is_of_other_server && !is_told)
+            .then(|| self.promotion_without(grant, replica, "grant"))
+    }
+
+    /// Says that a promoted replica has issued a token below the fence, if a store has rejected a write for that.
+    pub(super) fn rejected_token(&mut self) -> Option<Phrase> {
+        let Explainer { facts, topology, .. } = *self.run;
+        if !self.run.has_regression() || self.run.subject.write.is_some_and(|write| write.accepted) {
+            return None;
+        }
+        let (higher, lower) = regressions(facts, topology).find(|(_, lower)| {
+            valid_rejections(facts, topology).any(|write| {
+                (write.worker, write.under) == (lower.worker, Some(lower.grant)) && write.token < write.fence
+            })
+        })?;
+        self.lost_count(higher, lower.deadlines.first()?.server)?;
+        Some(self.no_higher_token(higher.granted, Some(higher), lower, lower.token == higher.token))
+    }
+
+    /// Returns the lag of the replicas, if the primary went down before it was due to send them a grant.
+    fn deciding_lag(&self, lease: &Lease) -> Option<Span> {
+        let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
+        let lag = redis.lag.0;
         let server = lease.deadlines.first()?.server;
         let mut terms = self.run.facts.leader_terms.iter();
         let term = terms.rfind(|term| term.process == server && term.from <= lease.granted)?;
@@ -157,7 +187,10 @@ impl Line<'_> {
         let [cut] = self.faults_behind(&self.attribution.behind_loss, at, by)[..] else { return None };
         let next = new_leader_in(self.steps)?.term;
         let is_cut_off = run.cuts_off_majority(cut, node) && self.lasts_at(cut, at);
-        if run.outcome != Outcome::Lost || !is_cut_off || next.from <= at {
+        // A server that is stopped asks nobody and reads no clock.
+        let mut own_faults = run.facts.blocks_at(node, run.topology.host_of(node), cut.from, at);
+        let was_stopped = own_faults.any(|block| run.kind(block).stops_processes());
+        if run.outcome != Outcome::Lost || !is_cut_off || was_stopped || next.from <= at {
             return None;
         }
         let (name, when) = (run.name(node), self.during(&[cut], at, None));

@@ -107,6 +107,7 @@ impl Line<'_> {
         {
             return self.no_higher_token(
                 run.subject.lease.map_or(write.sent, |lease| lease.granted),
+                run.subject.lease,
                 next,
                 next.token == Some(own),
             );

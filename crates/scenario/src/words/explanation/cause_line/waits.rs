@@ -1,10 +1,14 @@
 //! Says why nobody worked, or what a run has left open.
 
+use kernel::{ProcessId, SimTime};
+
 use super::Line;
 use crate::explain::wait::{Reason, Stop, Wait};
 use crate::judge::assessment::{Unsettled, UnsettledSubject};
+use crate::judge::facts::Block;
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
+use crate::world::topology::Group;
 
 impl Line<'_> {
     pub(super) fn wait(&mut self, wait: &Wait<'_>) -> Option<Phrase> {
@@ -39,15 +43,32 @@ impl Line<'_> {
         Phrase::list(&Vec::from_iter(self.loss().into_iter().chain([open])))
     }
 
-    /// Says that the only server was stopped from the end of the subject's lease until its late write.
-    pub(super) fn stopped_service(&mut self) -> Option<Phrase> {
-        let run = self.run;
-        let (server, (ended, _)) = (run.topology.only_server()?, run.subject.ended()?);
-        let stop = run.facts.blocks_at(server, run.topology.host_of(server), ended, ended).find(|block| {
-            run.kind(block).stops_processes()
-                && run.interval(block).until.is_none_or(|until| run.subject.at <= until)
-        })?;
-        self.faults.push(stop);
-        Some(Phrase::words("nobody could take over").join(": ", &self.narrator.fault(stop)))
+    /// Names what kept everybody else out from the end of the subject's lease `until` an instant: the stop of the only
+    /// server, and the stops of all other workers that use the lock.
+    pub(super) fn nobody_could_take_over(&mut self, until: SimTime) -> Option<Phrase> {
+        let (run, lease) = (self.run, self.run.subject.lease?);
+        let (ended, _) = run.subject.ended()?;
+        if run.loss().is_none() || run.next_lease().is_some_and(|next| next.granted <= until) {
+            return None;
+        }
+        let stop_of = |process: ProcessId| {
+            run.facts.blocks_at(process, run.topology.host_of(process), ended, ended).find(|block| {
+                run.kind(block).stops_processes()
+                    && run.interval(block).until.is_none_or(|back| until <= back)
+            })
+        };
+        let is_rival = |worker: &ProcessId| {
+            let uses_lock =
+                run.assessor.worker(*worker).is_some_and(|one| one.locks().contains(&&*lease.lock));
+            *worker != lease.worker && uses_lock
+        };
+        let rivals = run.topology.group(Group::Workers).map(|worker| worker.process).filter(is_rival);
+        let mut stops: Vec<&Block> = rivals.map(stop_of).collect::<Option<_>>().unwrap_or_default();
+        stops.extend(run.topology.only_server().and_then(stop_of));
+        kernel::order::by_key(&mut stops, |stop| stop.record);
+        stops.dedup();
+        let reasons = Phrase::list(&Vec::from_iter(stops.iter().map(|stop| self.narrator.fault(stop))))?;
+        self.faults.extend(stops);
+        Some(Phrase::words("nobody could take over").join(": ", &reasons))
     }
 }
