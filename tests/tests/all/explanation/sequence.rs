@@ -206,3 +206,15 @@ fn the_sentences_are_those_of_the_golden_file() {
     ];
     golden::check("sequence.txt", &runs.map(|run| text_of(&run)).join("\n")).unwrap();
 }
+
+#[test]
+fn the_step_of_a_pause_names_a_crash_during_it() {
+    let story = fencepost_tests::case("double-charge", None).document.to_toml();
+    for (at, is_during) in [("14.25", true), ("24.25", false)] {
+        let crash = format!("[[fault]]\nid = 'down'\nkind = 'crash'\non = 'A'\nat = '{at}s'");
+        let run = fencepost_tests::run_text(&format!("{story}\n{crash}")).explained();
+        let pause = scenario::StepSubject::Fault(kernel::FaultId(0));
+        let step = run.focus.steps.iter().find(|step| step.subject == pause).unwrap();
+        assert_eq!(step.text.contains(at), is_during, "{}", step.text);
+    }
+}

@@ -6,6 +6,9 @@ mod clocks;
 mod facts;
 mod writes;
 
+use document::model::FaultKind;
+use document::text::instant;
+
 use super::events::Headline;
 use super::sentence::Phrase;
 use super::verdict::headline;
@@ -13,7 +16,7 @@ use super::wait::WaitWords;
 use crate::explain::Explainer;
 use crate::explain::account::Account;
 use crate::explain::candidates::Candidate;
-use crate::explain::steps::{Event, Step};
+use crate::explain::steps::{Event, Step, StepSubject};
 use crate::judge::assessment::{Assessor, Finding};
 use crate::judge::facts::Clocks;
 
@@ -55,7 +58,21 @@ impl<'a> Narrator<'a> {
         let delay = step.delay.map(|(idle, reason)| WaitWords { run: self.run.assessor, idle }.text(reason));
         let before = step.gap.map(|gap| self.gap(gap)).or(delay).map(|text| format!("Before that, {text}."));
         let total = step.group.as_ref().and_then(writes::total);
-        [Some(joined.sentence()), before, total].into_iter().flatten().collect::<Vec<_>>().join(" ")
+        let sentences = [Some(joined.sentence()), self.crash_in_pause(step), before, total];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Says that the paused process of a step has crashed, and so did not resume when its pause ended.
+    fn crash_in_pause(self, step: &Step<'_>) -> Option<String> {
+        let (run, process) = (self.run, step.fact.process);
+        let StepSubject::Fault(fault) = step.subject else { return None };
+        let pause = run.facts.block(fault).filter(|block| run.kind(block) == FaultKind::Pause)?;
+        let interval = run.interval(pause);
+        let during =
+            run.facts.blocks_at(process, run.topology.host_of(process), interval.from, interval.until?);
+        let mut crashes = during.filter(|block| run.kind(block).is_crash());
+        let crash = crashes.find(|crash| interval.from < crash.from && Some(crash.from) < interval.until)?;
+        Some(format!("{} crashed during that pause, at {}.", run.name(process), instant(crash.from)))
     }
 
     /// Describes a cause, without a full stop.
