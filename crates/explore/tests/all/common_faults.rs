@@ -131,7 +131,7 @@ fn a_drop_keeps_its_target_and_start() {
         add(&first, CommonFault::Partition, &on("s1")),
     ];
     let expected =
-        ["clock-drift W1 1.25s 15s 3000000", "pause W2 1.25s 15s", "partition s1 others 1.25s 15s"];
+        ["clock-drift W1 1.25s 16s -750000", "pause W2 1.25s 15s", "partition s1 others 1.25s 15s"];
     assert_eq!(added.each_ref().map(keys), expected);
     let unknown = add_common_fault(&first, &run(&first), CommonFault::Pause, &on("W9"));
     assert_eq!(unknown.unwrap_err(), "No process is called W9.");
@@ -141,8 +141,11 @@ fn a_drop_keeps_its_target_and_start() {
 fn a_dropped_skew_is_a_jump_only_where_the_wall_clock_decides() {
     let drops = [
         ("redis", "n1", "clock-jump n1 2s 10s"),
-        ("redis", "A", "clock-drift A 2s 15s 3000000"),
+        ("redis", "A", "clock-drift A 2s 20s -750000"),
+        ("dynamodb-item", "A", "clock-jump A 2s -10s"),
         ("dynamodb-item", "D", "clock-jump D 2s 10s"),
+        ("kubernetes", "A", "clock-drift A 2s 31s -750000"),
+        ("kubernetes", "B", "clock-drift B 2s 23s 3000000"),
         ("kleppmann-gc-pause", "s1", "clock-drift s1 2s 15s 3000000"),
     ];
     for (name, on, expected) in drops {
@@ -152,9 +155,11 @@ fn a_dropped_skew_is_a_jump_only_where_the_wall_clock_decides() {
 }
 
 #[test]
-fn the_playground_is_broken_by_the_clock_of_its_server_and_not_by_slow_work() {
+fn the_playground_is_broken_by_a_slow_worker_or_a_fast_server_and_not_by_a_fast_worker() {
     let drop = Placement::On("A".to_owned(), SimTime::from_secs(2));
-    let (document, id) = add(&story(explore::PLAYGROUND, &[]), CommonFault::ClockSkew, &drop);
+    let (mut document, id) = add(&story(explore::PLAYGROUND, &[]), CommonFault::ClockSkew, &drop);
+    assert_eq!(run(&document).verdict.duplicates, 1);
+    document.set(&format!("fault.{id}.ppm"), "3000000").unwrap();
     assert_eq!(run(&document).verdict.duplicates, 0);
     let offer = explore::fault_offer(&document, &run(&document), &id).unwrap();
     assert!(run(&offer.document).verdict.duplicates > 0);
