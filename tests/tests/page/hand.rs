@@ -4,7 +4,7 @@ use fantoccini::key::Key;
 
 use crate::appearance::wait_two_frames;
 use crate::driver::{in_browser, journey};
-use crate::embeds::{go, html, place_in};
+use crate::embeds::{go, html, shows_run_of};
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -97,7 +97,7 @@ async fn no_tooltip_follows_a_release(page: &Page) {
     wait_two_frames(page).await;
     page.element(".tip[hidden]").await;
 
-    let away = (to.0, to.1 + 90.0);
+    let away = (to.0, page.seen(".caption:nth-last-child(2)").await.middle().1);
     page.move_pointer(MOUSE, near, away, 2).await;
     page.move_pointer(MOUSE, away, to, 2).await;
     page.element(".tip:not([hidden])").await;
@@ -122,7 +122,7 @@ fn a_figure_keeps_its_keys_and_its_menu_from_the_host() {
             "document.body.innerHTML = '<main tabindex=-1><fence-post story=billing></fence-post></main>';
             window.heard = []; addEventListener('keydown', event => heard.push(event.key))";
         page.run(add, vec![]).await;
-        place_in(&page, 0, "[data-fault]").await;
+        shows_run_of(&page, 0, "billing", None, &[]).await;
         page.run(&format!("{ROOT}.querySelector('[data-fault]').focus()"), vec![]).await;
         page.run(
             &format!(

@@ -85,10 +85,12 @@ impl Variant {
         self.document.scenario().is_ok_and(|own| kind(&Trial::new(&own).verdict()) == kind(&run.verdict))
     }
 
-    /// Returns true if a scenario has an enabled fault of each kind that this variant has.
+    /// Returns true if a scenario has an enabled fault of the same kind for each one of this variant.
     pub fn has_faults_like(&self, scenario: &Scenario) -> bool {
         let occurs = |kind| scenario.fault.iter().any(|fault| fault.enabled() && fault.kind() == kind);
-        self.document.scenario().is_ok_and(|own| own.fault.iter().all(|fault| occurs(fault.kind())))
+        self.document
+            .scenario()
+            .is_ok_and(|own| own.fault.iter().all(|fault| !fault.enabled() || occurs(fault.kind())))
     }
 
     /// Returns true if drags on the timeline lead from this variant to another one.

@@ -107,7 +107,8 @@ impl Session {
                     self.simulator.offer(&document, run.into());
                 }
                 self.document.set_if_changed(document);
-                self.before_edit.set_if_changed(None);
+                let before = self.gesture.editor.read_value().hand().and_then(|hand| hand.before.run.clone());
+                self.before_edit.set_if_changed(before.map(Shared::from));
             }
             Effect::AddUndoStep(Evaluated { document, run }) => {
                 self.add_undo_step(&document, run.map(Shared::from))
