@@ -156,7 +156,7 @@ async fn words_leave_those_stories_that_have_them(page: &Page) {
         "{found:?}"
     );
     page.keys("#gallery-filter", " FAILOVER").await;
-    assert_eq!(shown_cards(page).await, ["redis-failover", "failover"]);
+    assert_eq!(shown_cards(page).await, ["redis-failover", "failover", "lost-token"]);
     assert_eq!(page.number(headings).await, 1.0, "a heading without cards is not shown");
     page.keys("#gallery-filter", " nowhere").await;
     assert!(shown_cards(page).await.is_empty());

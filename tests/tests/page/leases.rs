@@ -92,6 +92,8 @@ async fn a_lease_is_changed_with_keys(page: &Page) {
     assert_eq!(page.attr(LEASE, "aria-valuetext").await, "10 s");
     page.keys(LEASE, "\u{e014}").await; // ArrowRight
     page.shows_run_of("billing", None, &[("lock.ttl", "10.1s")]).await;
+    // Keys that follow each other at once are one undo step.
+    page.stands_still().await;
     page.keys(LEASE, "\u{e008}\u{e014}").await; // Shift: a second
     page.shows_run_of("billing", None, &[("lock.ttl", "11.1s")]).await;
     assert_eq!(page.attr(LEASE, "aria-valuenow").await, "11100");

@@ -51,7 +51,8 @@ fn most_starts_of_the_jump_do_damage_and_the_fence_rejects_all_of_those() {
         assert_eq!((fenced.duplicates, fenced.stale_rejected > 0), (0, unfenced.duplicates > 0));
     }
     victims.dedup();
-    assert_eq!(victims, [4, 3, 2, 1, 0]);
+    // The first start is before the grant.
+    assert_eq!(victims, [0, 4, 3, 2, 1, 0]);
 }
 
 #[test]

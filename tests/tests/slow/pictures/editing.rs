@@ -325,7 +325,7 @@ fn a_fault_that_hits_nothing_is_an_outline_that_can_be_moved() {
 
 #[test]
 fn a_new_scenario_opens_with_room_for_a_pause_and_its_result() {
-    let mut too_short = Vec::new();
+    let (mut checked, mut too_short) = (0, Vec::new());
     for &workload in Workload::ALL {
         for lock in LockChoice::all().iter().filter(|lock| lock.fits(workload)) {
             let mut system = System::new(workload);
@@ -334,9 +334,12 @@ fn a_new_scenario_opens_with_room_for_a_pause_and_its_result() {
             let mut page = Page::new(document);
             let run = page.run();
             let view = with_room_for_fault(&page.open.document, &run, Frame::of(&run.focus).view);
-            let Some(hold) = run.facts.beliefs.first().filter(|_| run.topology.faults.is_empty()) else {
+            // Such a scenario opens on what it already has to show.
+            if !run.topology.faults.is_empty() || run.assessment.is_unsafe {
                 continue;
-            };
+            }
+            let Some(hold) = run.facts.beliefs.first() else { continue };
+            checked += 1;
             let start = hold.from.since(SimTime::ZERO) + view.to.since(view.from).scaled(1, 20);
             page.drop_fault(CommonFault::Pause, Lane::Of(hold.worker), start);
             let damage =
@@ -348,4 +351,5 @@ fn a_new_scenario_opens_with_room_for_a_pause_and_its_result() {
         }
     }
     assert_eq!(too_short, [""; 0]);
+    assert!(checked > 50, "{checked}");
 }
