@@ -80,6 +80,12 @@ pub enum MemberTimer {
 #[derive(Clone, Debug, kernel::TraceText)]
 pub struct MemberWrite(raft::Write<App>);
 
+impl MemberWrite {
+    pub fn raft(&self) -> &raft::Write<App> {
+        &self.0
+    }
+}
+
 /// A member's disk: the log and its snapshot.
 #[derive(Clone, Debug, Default)]
 pub struct MemberDisk(raft::Disk<App>);

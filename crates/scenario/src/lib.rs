@@ -38,7 +38,7 @@ pub use judge::facts::Facts;
 pub use judge::trial::{Judged, Trial};
 pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
-pub use judge::{cancel, facts, verdict};
+pub use judge::{cancel, facts, logs, verdict};
 pub use present::band::{Band, BandPart};
 pub use present::banner::{Banner, Move};
 pub use present::focus::{FaultDifference, FaultEffect, FaultRole, Focus, FocusStep, StepSubject, WaitPart};

@@ -7,6 +7,7 @@ use kernel::{Mono, ProcessId, Span, TraceText};
 
 use super::RedisReplicated;
 use super::votes::Votes;
+use crate::claim::ClaimTable;
 use crate::redis::Redis;
 use crate::service::ServiceOutput;
 use crate::{Note, kinds};
@@ -60,6 +61,11 @@ impl State {
     /// Returns true if the sender is a replica that finds the primary silent. Nobody copies such a state.
     pub fn is_vote(&self) -> bool {
         self.is_vote
+    }
+
+    /// Returns the locks that are held in this state.
+    pub fn claims(&self) -> &ClaimTable {
+        self.redis.keys()
     }
 
     /// Returns true if both states are of the same primary and contain the same changes.

@@ -39,6 +39,7 @@ use self::roles::FaultTest;
 use self::trials::Trials;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings};
 use crate::judge::facts::{Clocks, Facts};
+use crate::judge::logs::{LazyLogs, ServerLogs};
 use crate::judge::trial::Judged;
 use crate::judge::verdict::Activity;
 use crate::world::topology::Topology;
@@ -87,6 +88,7 @@ pub(crate) struct Explainer<'a> {
     /// Empty if the trace is not at hand. Then no step has a reading.
     clocks: &'a Clocks<'a>,
     trace: Option<&'a Trace<SimTypes>>,
+    logs: Option<&'a LazyLogs>,
     pub(crate) topology: &'a Topology,
     pub(crate) scenario: &'a Scenario,
     pub(crate) assessment: Assessment,
@@ -116,6 +118,7 @@ impl<'a> Explainer<'a> {
             facts,
             clocks,
             trace,
+            logs: None,
             topology,
             scenario,
             assessment,
@@ -124,6 +127,15 @@ impl<'a> Explainer<'a> {
             outcome,
             subject,
         }
+    }
+
+    /// Lets the steps use the logs of the trace.
+    pub(crate) fn with_logs(self, logs: &'a LazyLogs) -> Self {
+        Self { logs: Some(logs), ..self }
+    }
+
+    fn logs(&self) -> Option<&'a ServerLogs> {
+        Some(self.logs?.get(self.trace?, self.facts, self.topology, &self.scenario.lock))
     }
 
     /// Returns the causes that the trace alone suggests.

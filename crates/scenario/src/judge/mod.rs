@@ -3,6 +3,8 @@
 pub(crate) mod assessment;
 pub mod cancel;
 pub mod facts;
+pub mod logs;
+pub(crate) mod peers;
 pub(crate) mod reruns;
 pub(crate) mod trial;
 pub mod verdict;

@@ -13,6 +13,7 @@ use crate::explain::steps::{Step, listed};
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Assessor, Rating};
 use crate::judge::facts::Clocks;
+use crate::judge::logs::LazyLogs;
 use crate::judge::trial::Judged;
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::words::answer;
@@ -96,8 +97,8 @@ impl Basis {
 
 impl Explanation {
     /// Returns the explanation that the trace alone suggests.
-    pub(crate) fn estimated(assessor: &Assessor<'_>, trace: &Trace<SimTypes>) -> Self {
-        let mut explanation = Self::of(assessor, trace, |explainer| explainer.estimate());
+    pub(crate) fn estimated(assessor: &Assessor<'_>, trace: &Trace<SimTypes>, logs: &LazyLogs) -> Self {
+        let mut explanation = Self::of(assessor, trace, logs, |explainer| explainer.estimate());
         explanation.basis.estimate = Some(explanation.headline.because.clone());
         explanation
     }
@@ -107,7 +108,7 @@ impl Explanation {
         if !run.can_explain() {
             return None;
         }
-        let mut explanation = Self::of(&run.assessor(), &run.trace, |explainer| explainer.test());
+        let mut explanation = Self::of(&run.assessor(), &run.trace, &run.logs, |explainer| explainer.test());
         if !explanation.focus.is_tested && !explanation.focus.cause.is_empty() {
             explanation.focus.cause.push_str(" This is an estimate: the run is too long to test it.");
         }
@@ -117,11 +118,12 @@ impl Explanation {
     fn of(
         assessor: &Assessor<'_>,
         trace: &Trace<SimTypes>,
+        logs: &LazyLogs,
         attribute: fn(&Explainer<'_>) -> Attribution,
     ) -> Self {
         let assessment = assessor.assessment();
         let (findings, clocks) = (assessor.findings(assessment), Clocks::new(trace));
-        let explainer = Explainer::new(assessor, Some(trace), &clocks, assessment, &findings);
+        let explainer = Explainer::new(assessor, Some(trace), &clocks, assessment, &findings).with_logs(logs);
         let account = Account::new(&explainer, attribute(&explainer));
         let steps = listed(&account.steps);
         Self {
@@ -154,6 +156,7 @@ fn focus(account: &Account<'_>, listed: &[&Step<'_>]) -> Focus {
         text: narrator.step(step),
         subject: step.subject,
         writes: step.group.as_ref().map(|group| group.writes.clone()).unwrap_or_default(),
+        decision: step.decision(run.facts),
     };
     let mut focus = Focus {
         summary: summary.headline().to_owned(),

@@ -1,10 +1,11 @@
 //! Runs a scenario: simulates its world, records the trace and derives facts, verdict and events.
 
-use kernel::{Mono, ProcessId, SimTime, Trace, Wall, World};
+use kernel::{Mono, ProcessId, SimTime, Span, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
 use crate::judge::assessment::{Assessment, Assessor, Data};
 use crate::judge::facts::{Facts, facts_of};
+use crate::judge::logs::{LazyLogs, ServerLogs};
 use crate::judge::trial::{self, step};
 use crate::judge::verdict::{Activity, Verdict, orphans};
 use crate::present::explanation::{Basis, Explanation};
@@ -15,7 +16,7 @@ use crate::words::events::{self, Event, Headline};
 use crate::words::terms::Terms;
 use crate::words::verdict::headline;
 use crate::world::recording::Reader;
-use crate::world::topology::{Topology, plan};
+use crate::world::topology::{Topology, plan, usual_delay};
 use actors::Actor;
 use actors::types::SimTypes;
 use document::Document;
@@ -56,6 +57,7 @@ pub struct Run {
     pub(crate) basis: Basis,
     /// Snapshots from which any instant is reached quickly. `None` for a recording.
     snapshots: Option<Snapshots>,
+    pub(crate) logs: LazyLogs,
 }
 
 /// State of every process at one instant.
@@ -175,7 +177,7 @@ impl Run {
             self.headline.because = headline.because;
             self.focus = focus;
             self.basis = basis;
-            self.focus.marks = crate::present::focus::marks(self);
+            crate::present::focus::add_marks(self);
         }
     }
 
@@ -242,6 +244,7 @@ impl Run {
         let assessor = Assessor::new(Activity::new(&facts, &topology, end), &scenario, stopped_at.is_some());
         let (verdict, assessment) = (assessor.verdict, assessor.assessment());
         let events = events::events(&facts, &topology, &scenario, end);
+        let logs = LazyLogs::default();
         let Explanation { headline, focus, basis } = match stopped_at {
             Some(at) => {
                 let Headline { data, availability, .. } =
@@ -251,7 +254,7 @@ impl Run {
                 let focus = Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0);
                 Explanation { headline, focus, basis: Basis::default() }
             }
-            None => Explanation::estimated(&assessor, &trace),
+            None => Explanation::estimated(&assessor, &trace, &logs),
         };
         Self {
             focus,
@@ -270,11 +273,12 @@ impl Run {
             programs: Vec::new(),
             assumptions: Vec::new(),
             snapshots: None,
+            logs,
         }
     }
 
     fn with_marks(mut self) -> Self {
-        self.focus.marks = crate::present::focus::marks(&self);
+        crate::present::focus::add_marks(&mut self);
         self
     }
 }
@@ -355,6 +359,17 @@ impl Run {
 
     pub fn name(&self, process: ProcessId) -> &str {
         self.topology.name(process)
+    }
+
+    /// Returns the history of the servers' logs. The first call reads it from the trace.
+    pub fn logs(&self) -> &ServerLogs {
+        self.logs.get(&self.trace, &self.facts, &self.topology, &self.scenario.lock)
+    }
+
+    /// Returns the mean time that a message between two processes on different hosts takes, without faults.
+    pub fn usual_delay(&self, from: ProcessId, to: ProcessId) -> Span {
+        let topology = &self.topology;
+        usual_delay(&self.scenario.network, topology, topology.host_of(from), topology.host_of(to))
     }
 
     /// Returns the world at an instant, after all inputs of that instant. Returns `None` for a

@@ -25,6 +25,17 @@ pub(crate) enum Event<'a> {
     NewLeader(NewLeader<'a>),
     /// The process is a deposed leader whose leader lease had not run out.
     LeaderLeaseValid,
+    /// The process is a leader that stored this worker's request for a lock, which only `copies` servers ever had.
+    NeverCommitted {
+        worker: ProcessId,
+        copies: usize,
+        replaced: Option<SimTime>,
+    },
+    /// The process has an entry that the candidate lacks. It was written for this worker.
+    RefusedVote {
+        candidate: ProcessId,
+        worker: Option<ProcessId>,
+    },
 
     /// The workers use no lock.
     NoLock,

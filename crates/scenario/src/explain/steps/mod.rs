@@ -8,6 +8,7 @@ mod gaps;
 mod groups;
 mod leaders;
 mod leases;
+mod logs;
 mod mechanisms;
 mod protections;
 mod reads;
@@ -15,7 +16,7 @@ mod takeover;
 mod workers;
 mod writes;
 
-use kernel::{FaultId, ProcessId, SimTime};
+use kernel::{FaultId, ProcessId, RecordId, SimTime};
 
 pub(crate) use self::event::{Event, Fact, Sending};
 pub(crate) use self::gaps::Gap;
@@ -25,7 +26,7 @@ use super::readings::Reading;
 use super::wait::Reason;
 use super::{Attribution, Explainer};
 use crate::judge::assessment::Idle;
-use crate::judge::facts::{Block, Lease, Write};
+use crate::judge::facts::{Block, Facts, Lease, Write};
 
 /// See [`Focus::STEPS_MAX`](crate::Focus::STEPS_MAX).
 pub(crate) const STEPS_MAX: usize = 6;
@@ -83,6 +84,20 @@ pub(crate) struct Step<'a> {
     rank: Rank,
 }
 
+impl Step<'_> {
+    /// Returns the record of the first grant or election that the step states.
+    pub(crate) fn decision(&self, facts: &Facts) -> Option<RecordId> {
+        std::iter::once(&self.fact).chain(&self.joined).find_map(|fact| match fact.event {
+            Event::NewLeader(leader) => Some(leader.term.record),
+            Event::Acquired(lease) | Event::Succeeded { next: lease, .. } => Some(lease.record),
+            Event::LateGrant | Event::Replaced { .. } => {
+                facts.leases.iter().find(|lease| lease.granted == fact.at).map(|lease| lease.record)
+            }
+            _ => None,
+        })
+    }
+}
+
 impl<'a> Explainer<'a> {
     pub(crate) fn steps(self, attribution: &Attribution) -> Vec<Step<'a>> {
         let mut steps =
@@ -105,6 +120,7 @@ impl<'a> Explainer<'a> {
         steps.other_workers();
         steps.mechanisms();
         steps.followed();
+        steps.logs();
         steps.merge_new_leader();
         steps.separate_takeover();
         if attribution.is_tested {

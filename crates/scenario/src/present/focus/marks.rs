@@ -11,6 +11,7 @@ mod stores;
 use kernel::{ProcessId, SimTime, Span};
 
 use crate::present::run::Run;
+use crate::present::system::Message;
 
 /// An event that a picture needs besides the steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,9 +132,9 @@ pub enum ElectionEvent {
 /// Maximum number of marks of a kind that no step leads to. More would repeat the point.
 const EXAMPLES: usize = 2;
 
-/// Returns the marks for the steps, the range and the processes of a run's focus, in order of time.
-pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
-    let mut marks = Marks { run, all: Vec::new() };
+/// Gives a run's focus the marks and the messages for its steps, its range and its processes.
+pub(crate) fn add_marks(run: &mut Run) {
+    let mut marks = Marks { run, all: Vec::new(), messages: Vec::new() };
     // First, because a picture shows only the first role of a write.
     marks.overwrite();
     marks.holds();
@@ -148,12 +149,14 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     marks.early_expiry();
     marks.election();
     kernel::order::by_key(&mut marks.all, |mark| mark.at);
-    marks.all
+    let Marks { all, messages, .. } = marks;
+    (run.focus.marks, run.focus.messages) = (all, messages);
 }
 
 struct Marks<'a> {
     run: &'a Run,
     all: Vec<FocusMark>,
+    messages: Vec<Message>,
 }
 
 impl Marks<'_> {

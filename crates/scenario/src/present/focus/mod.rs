@@ -8,10 +8,10 @@ mod range;
 mod wait;
 
 use document::model::{self, Scenario};
-use kernel::{ProcessId, SimTime};
+use kernel::{ProcessId, RecordId, SimTime};
 
 pub use self::faults::{FaultDifference, FaultEffect};
-pub(crate) use self::marks::marks;
+pub(crate) use self::marks::add_marks;
 pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;
 pub use self::wait::WaitPart;
@@ -20,6 +20,7 @@ use crate::explain::steps;
 pub use crate::explain::steps::StepSubject;
 use crate::judge::facts::{Write, WriteKind};
 use crate::judge::verdict::Activity;
+use crate::present::system::Message;
 use crate::words::events::{Headline, Tone};
 use crate::world::topology::{Group, Topology};
 
@@ -57,6 +58,8 @@ pub struct Focus {
     pub faults: Vec<FaultEffect>,
     /// Events besides the steps that decide the outcome, in order of time.
     pub marks: Vec<FocusMark>,
+    /// The messages behind some of the marks: the copies of a grant, and the deciding vote. A picture has them at every scale.
+    pub messages: Vec<Message>,
     /// True if runs without them have confirmed the causes; false if they are estimated from the trace.
     pub is_tested: bool,
     /// Tone of this run alone, whatever other faults would do: that of the banner's [colour](crate::Colour).
@@ -77,6 +80,8 @@ pub struct FocusStep {
     pub subject: StepSubject,
     /// The stale, late or repeated writes for which the step stands, as indices in [`Facts::writes`](crate::Facts::writes).
     pub writes: Vec<usize>,
+    /// The record of the grant or the election that the step states.
+    pub(crate) decision: Option<RecordId>,
 }
 
 impl Focus {

@@ -1,10 +1,11 @@
 //! Messages on their way, from the trace.
 
-use kernel::{Delivery, Health, ProcessId, Record, RecordId, RecordKind, SimTime, Span};
+use kernel::{Delivery, Health, ProcessId, Record, RecordId, RecordKind, SimTime};
 
 use super::phrases::{self, Phrase};
 use super::{MessageView, Moment};
 use crate::judge::facts::{Failover, Succession};
+use crate::judge::peers::{PeerMessage, message_behind};
 use crate::present::run::Run;
 use actors::types::{Msg, SimTypes};
 use document::text::join_words;
@@ -18,9 +19,9 @@ const MESSAGES_MAX: usize = 32;
 #[derive(Clone, Copy)]
 pub(super) struct Flight<'a> {
     pub(super) record: &'a Record<SimTypes>,
-    to: ProcessId,
+    pub(super) to: ProcessId,
     pub(super) msg: &'a Msg,
-    /// Time of the arrival. A message that is lost takes the network's usual delay.
+    /// Time of the arrival. A message that is lost takes the usual delay of its link.
     pub(super) ends: SimTime,
     delivery: Delivery,
 }
@@ -32,9 +33,7 @@ impl<'a> Flight<'a> {
         let RecordKind::Sent { to, ref msg, delivery } = record.what else { return None };
         let ends = match delivery {
             Delivery::Arrives(at) | Delivery::ArrivesTwice(at, _) | Delivery::Refused(at) => at,
-            Delivery::Lost | Delivery::Cut => {
-                record.at + run.scenario.network.delay.map_or(Span::from_millis(1), |delay| delay.0)
-            }
+            Delivery::Lost | Delivery::Cut => record.at + run.usual_delay(record.process, to),
         };
         (!matches!(msg, Msg::Sidecar(_)) && to != record.process).then_some(Self {
             record,
@@ -45,7 +44,7 @@ impl<'a> Flight<'a> {
         })
     }
 
-    fn midpoint(&self) -> SimTime {
+    pub(super) fn midpoint(&self) -> SimTime {
         self.record.at + self.ends.since(self.record.at).scaled(1, 2)
     }
 
@@ -54,7 +53,7 @@ impl<'a> Flight<'a> {
     }
 
     /// Returns why the message does not arrive.
-    fn loss(&self, run: &Run) -> Option<&'static str> {
+    pub(super) fn loss(&self, run: &Run) -> Option<&'static str> {
         match self.delivery {
             Delivery::Lost => Some("the network loses it"),
             Delivery::Cut | Delivery::Refused(_) => Some("the link is cut"),
@@ -70,20 +69,18 @@ impl<'a> Flight<'a> {
         let later = &terms[terms.partition_point(|term| term.from < self.ends)..];
         let vote =
             later.iter().find(|term| term.process == self.to).and_then(|term| vote_behind(run, term.record));
-        vote.is_some_and(|vote| std::ptr::eq(vote, self.record))
+        vote.and_then(|vote| run.trace.get(vote)).is_some_and(|vote| std::ptr::eq(vote, self.record))
     }
 }
 
-/// Returns the vote that caused the note of a new leader.
-pub(crate) fn vote_behind(run: &Run, note: RecordId) -> Option<&Record<SimTypes>> {
-    let note = run.trace.get(note)?;
-    let causes = std::iter::successors(Some(note), |record| run.trace.get(record.cause));
-    let sent = causes.take(8).find(|record| record.process != note.process)?;
-    matches!(&sent.what, RecordKind::Sent { msg, .. } if phrases::is_granted_vote(msg)).then_some(sent)
+/// Returns the record that sent the vote which caused the note of a new leader.
+pub(crate) fn vote_behind(run: &Run, note: RecordId) -> Option<RecordId> {
+    let sent = message_behind(&run.trace, note)?;
+    PeerMessage::is_granted_vote(run.trace.get(sent)?).then_some(sent)
 }
 
 /// Returns the number of records up to and including an instant.
-fn records_until(run: &Run, at: SimTime) -> usize {
+pub(super) fn records_until(run: &Run, at: SimTime) -> usize {
     run.trace.records().partition_point(|record| record.at <= at)
 }
 
@@ -123,7 +120,7 @@ pub(super) fn in_flight(moment: Moment<'_>, heartbeats: bool) -> (Vec<MessageVie
 }
 
 /// Describes the first flight, together with those of the same message to other receivers.
-fn sentence(run: &Run, flights: &[Flight<'_>], phrases: &[Phrase]) -> Option<String> {
+pub(super) fn sentence(run: &Run, flights: &[Flight<'_>], phrases: &[Phrase]) -> Option<String> {
     let (first, phrase) = (flights.first()?, phrases.first()?);
     let mut copies: Vec<&Flight<'_>> = Vec::new();
     for (flight, other) in flights.iter().zip(phrases) {
@@ -183,6 +180,6 @@ pub fn deciding_instant(run: &Run, failover: &Failover) -> Option<SimTime> {
     let (successor, since) = failover.successor?;
     let mut terms = run.facts.leader_terms.iter().filter(|_| failover.how == Succession::Election);
     let term = terms.find(|term| (term.process, term.from) == (successor, since));
-    let vote = term.and_then(|term| Flight::of(run, vote_behind(run, term.record)?));
+    let vote = term.and_then(|term| Flight::of(run, run.trace.get(vote_behind(run, term.record)?)?));
     Some(vote.map_or(since, |vote| vote.midpoint()))
 }

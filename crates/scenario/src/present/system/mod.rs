@@ -5,9 +5,11 @@
 //! recording has none. Messages come from the trace.
 
 mod clients;
+mod exchange;
 mod flights;
 mod lines;
 mod logs;
+mod messages;
 mod model;
 mod phrases;
 mod records;
@@ -23,11 +25,14 @@ use crate::present::run::Run;
 use document::model::{FaultKind, Shape};
 use document::text::instant;
 
+pub use exchange::exchange;
 pub(crate) use flights::vote_behind;
 pub use flights::{deciding_instant, step};
 pub use lines::time_left;
+pub use logs::{entry_name, entry_title};
+pub use messages::{Message, Prominence, Topic, messages_between};
 pub use model::*;
-pub use stages::{Stage, stages};
+pub use stages::{Stage, commit_stages, stages};
 
 /// Returns the system at an instant, after all inputs of that instant. Heartbeats and their answers
 /// are among the messages only if `heartbeats` is true.

@@ -5,7 +5,7 @@ use locks::replicated::{MemberMsg, PackedMsg};
 use locks::{Logged, Peer, RequestPurpose, etcd, redis_replicated};
 use raft::Message;
 
-use super::logs::entry_text;
+use super::logs::{entry_text, entry_title};
 use crate::present::run::Run;
 use crate::words::events::Tone;
 use actors::types::{Msg, SimTypes};
@@ -32,16 +32,6 @@ impl Phrase {
 
     pub(super) fn sentence(&self, receivers: &str) -> String {
         format!("{} {receivers}{}.", self.before, self.after)
-    }
-}
-
-pub(super) fn is_granted_vote(msg: &Msg) -> bool {
-    match msg {
-        Msg::Lock(locks::Msg::Etcd(etcd::Msg::Peer(Message::VoteAnswer { granted, .. }))) => *granted,
-        Msg::Lock(locks::Msg::Member(PackedMsg::Other(msg))) => {
-            matches!(**msg, MemberMsg::Raft(Message::VoteAnswer { granted: true, .. }))
-        }
-        _ => false,
     }
 }
 
@@ -197,6 +187,14 @@ fn purpose(request: &locks::Request, purpose: Option<RequestPurpose>) -> &'stati
     }
 }
 
+/// Returns the end of a sentence that names an entry for which a voter refuses a candidate.
+fn lack(run: &Run, refusal: &Record<SimTypes>) -> String {
+    let entry =
+        run.logs().entry_that_candidate_lacks(&run.trace, refusal).map(|entry| &run.logs().entries[entry]);
+    let described = entry.and_then(|entry| Some((entry.id?.index, entry_title(run, entry))));
+    described.map_or_else(String::new, |(index, title)| format!(", whose log lacks entry {index} ({title})"))
+}
+
 fn of_raft<A: Logged>(run: &Run, record: &Record<SimTypes>, msg: &Message<A>) -> Phrase {
     let from = run.name(record.process);
     let say = |name: &str, verb: &str, after: &str| Phrase::new(name, format!("{from} {verb}"), after);
@@ -208,7 +206,7 @@ fn of_raft<A: Logged>(run: &Run, record: &Record<SimTypes>, msg: &Message<A>) ->
             say("pre-vote: yes", "would vote for", &format!(" in term {term}")).with(Tone::Good)
         }
         Message::PreVoteAnswer { granted: false, .. } => {
-            say("pre-vote: no", "would not vote for", "").with(Tone::Bad)
+            say("pre-vote: no", "would not vote for", &lack(run, record)).with(Tone::Bad)
         }
         Message::Vote { term, .. } => {
             say("vote?", &format!("campaigns in term {term} and asks"), " for a vote")
@@ -225,7 +223,7 @@ fn of_raft<A: Logged>(run: &Run, record: &Record<SimTypes>, msg: &Message<A>) ->
             say("vote: yes", "votes for", &why).with(Tone::Good)
         }
         Message::VoteAnswer { granted: false, .. } => {
-            say("vote: no", "does not vote for", "").with(Tone::Bad)
+            say("vote: no", "does not vote for", &lack(run, record)).with(Tone::Bad)
         }
         Message::Append { append, .. } => match &*append.entries {
             [] => {

@@ -1,16 +1,19 @@
-//! The stages of an election or a promotion, for a playback.
+//! The stages of a commit, an election or a promotion, for a playback.
 
+use document::text::{join_words, possessive};
 use kernel::{InputKind, RecordKind, SimTime, Span};
 
 use super::flights::Flight;
-use super::phrases;
 use crate::judge::facts::{DeadlineBy, Failover, Succession};
+use crate::judge::peers::PeerMessage;
+use crate::present::focus::{LeaseEvent, MarkSubject};
 use crate::present::run::Run;
+use crate::world::topology::Group;
 
 /// Number of records before a leader's note among which its timeout is expected.
 const CAUSES_MAX: usize = 32;
 
-/// A part of a failover that is worth watching in the picture "Now".
+/// A part of a commit or a failover that is worth watching in the picture "Now".
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Stage {
@@ -31,7 +34,6 @@ pub fn stages(run: &Run, failover: &Failover) -> Vec<Stage> {
         return Vec::new();
     };
     let (successor, is_election) = (run.name(term.process), failover.how == Succession::Election);
-    let just_before = |at: SimTime| at.saturating_sub(Span::from_micros(1));
     let causes = std::iter::successors(run.trace.get(term.record), |record| run.trace.get(record.cause));
     let causes: Vec<_> = causes.take(CAUSES_MAX).take_while(|record| record.at >= failover.from).collect();
     let mut all = Vec::new();
@@ -48,7 +50,7 @@ pub fn stages(run: &Run, failover: &Failover) -> Vec<Stage> {
 
     let mut flights = causes.iter().filter_map(|record| Flight::of(run, record));
     if let (Some(vote), Some(request)) = (flights.next(), flights.next())
-        && phrases::is_granted_vote(vote.msg)
+        && PeerMessage::is_granted_vote(vote.record)
     {
         let stage = |flight: Flight<'_>, sentence: String| Stage {
             from: flight.record.at,
@@ -72,4 +74,53 @@ pub fn stages(run: &Run, failover: &Failover) -> Vec<Stage> {
     let sentence = format!("{successor} {role}{}", failover.fates(&run.facts, &run.topology));
     all.push(Stage { from: term.from, to: restart.unwrap_or(term.from), sentence });
     all
+}
+
+fn just_before(at: SimTime) -> SimTime {
+    at.saturating_sub(Span::from_micros(1))
+}
+
+/// Returns the stages of the grant that the next leader inherits in the focus of a run: its copies, the confirmation that
+/// makes a majority, and the grant. There are none unless that commit has led to the grant at once.
+pub fn commit_stages(run: &Run) -> Vec<Stage> {
+    let inherited = run.focus.marks.iter().find_map(|mark| match mark.subject {
+        MarkSubject::Lease(lease, LeaseEvent::Copied { .. }) => Some(lease),
+        _ => None,
+    });
+    inherited.and_then(|lease| stages_of_grant(run, lease)).unwrap_or_default()
+}
+
+fn stages_of_grant(run: &Run, index: usize) -> Option<Vec<Stage>> {
+    let (logs, lease) = (run.logs(), &run.facts.leases[index]);
+    let entry = logs.entry_of(index)?;
+    let (first, commit) = (logs.writes_of(entry).next()?, &logs.commits[logs.entries[entry].commit?]);
+    if (commit.at, commit.leader) != (lease.granted, first.server) || first.at < run.focus.from {
+        return None;
+    }
+    let confirmation = run.trace.get(commit.confirmation)?;
+    let holders = logs.servers_with(entry, commit.at);
+    let followers: Vec<&str> = holders[1..].iter().map(|server| run.name(*server)).collect();
+    let (leader, worker) = (run.name(commit.leader), run.name(lease.worker));
+    let servers = run.topology.group(Group::LockService).count();
+    let with_token =
+        lease.token.map(|token| format!(", with token {}", run.terms.token(token))).unwrap_or_default();
+    let copy = format!(
+        "{leader} stores {} request in its log, and copies it to {}.",
+        possessive(worker),
+        join_words(&followers, "and")
+    );
+    let majority = format!(
+        "{} confirms its copy. That makes a majority, {} of {servers}, so the entry is committed.",
+        run.name(confirmation.process),
+        servers / 2 + 1
+    );
+    Some(vec![
+        Stage { from: first.at, to: just_before(confirmation.at).max(first.at), sentence: copy },
+        Stage { from: confirmation.at, to: just_before(commit.at).max(confirmation.at), sentence: majority },
+        Stage {
+            from: commit.at,
+            to: commit.at,
+            sentence: format!("Only now does {leader} grant {worker} the lock{with_token}."),
+        },
+    ])
 }

@@ -39,6 +39,23 @@ impl Narrator<'_> {
             }
             Event::NewLeader(leader) => by(self.new_leader(leader)),
             Event::LeaderLeaseValid => by(format!("still trusted its leader lease at {at}")),
+            Event::NeverCommitted { worker, copies, replaced } => {
+                let servers = scenario.lock.nodes().len();
+                let end = replaced.map_or("was never committed".to_owned(), |at| {
+                    format!("was replaced at {}", instant(at))
+                });
+                by(format!(
+                    "stored {} request at {at}, but the entry reached {copies} of {servers} servers and {end}",
+                    owner(worker)
+                ))
+            }
+            Event::RefusedVote { candidate, worker } => {
+                let (candidate, entry) =
+                    (topology.name(candidate), worker.map_or("its last".to_owned(), owner));
+                by(format!(
+                    "refused to vote for {candidate} at {at}, because {candidate} lacked {entry} entry"
+                ))
+            }
             Event::NoLock => Phrase::words("no lock keeps the workers apart"),
             Event::NoToken => Phrase::words(format!("this lock gives no token for the fence of {name}")),
             Event::Acquired(lease) => by(self.acquired(lease, &format!("at {at}"))),

@@ -1,19 +1,21 @@
 //! Turns a scenario into a simulation plan: processes, hosts, links and faults.
 
 mod faults;
+mod network;
 mod service;
 mod stores;
 mod workers;
 
 use std::rc::Rc;
 
-use kernel::{FaultId, HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
+use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
 
 pub use self::faults::PlannedFault;
+pub(crate) use self::network::usual_delay;
 pub(crate) use self::service::etcd::promote_extend;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Lock, Network, Scenario, Shape, Step, StoreKind};
+use document::model::{Lock, Scenario, Shape, Step, StoreKind};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -186,7 +188,7 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
     for name in &topology.hosts {
         plan.host(host_spec(scenario, name));
     }
-    links(&scenario.network, &topology, &mut plan);
+    network::links(&scenario.network, &topology, &mut plan);
     workers::retransmissions(scenario, &topology, &mut plan);
     let service = service::Service::new(&scenario.lock, &topology);
     if matches!(scenario.lock, Lock::Consul(_)) {
@@ -317,35 +319,6 @@ fn host_spec(scenario: &Scenario, name: &str) -> HostSpec {
         spec.rate = Rate::from_ppm(host.drift_ppm);
     }
     spec
-}
-
-fn links(network: &Network, topology: &Topology, plan: &mut Plan<Actor>) {
-    let all = LinkSpec {
-        delay: network.delay.map_or(Span::from_millis(1), |delay| delay.0),
-        jitter: network.jitter.0,
-        loss: network.loss.0,
-        duplicate: network.duplicate.0,
-    };
-    plan.link_all(all);
-    for link in &network.link {
-        let spec = LinkSpec {
-            delay: link.delay.map_or(all.delay, |delay| delay.0),
-            jitter: link.jitter.map_or(all.jitter, |jitter| jitter.0),
-            loss: link.loss.map_or(all.loss, |loss| loss.0),
-            duplicate: link.duplicate.map_or(all.duplicate, |duplicate| duplicate.0),
-        };
-        let (from, to) = (hosts_of(link.from.iter(), topology), hosts_of(link.to.iter(), topology));
-        let from = from.unwrap_or_else(|| others(topology, to.as_deref().unwrap_or_default()));
-        let to = to.unwrap_or_else(|| others(topology, &from));
-        for &a in &from {
-            for &b in to.iter().filter(|&&b| b != a) {
-                plan.link(a, b, spec);
-                if link.both_ways {
-                    plan.link(b, a, spec);
-                }
-            }
-        }
-    }
 }
 
 /// Resolves names of hosts, processes and groups to hosts. Returns `None` for "others".

@@ -8,7 +8,7 @@ use locks::{ClockReading, Server};
 
 use super::{ElectionEvent, MarkSubject, Marks};
 use crate::judge::facts::{Clocks, LeaderTerm, StaleRead};
-use crate::present::system::vote_behind;
+use crate::present::system::{Message, vote_behind};
 
 impl Marks<'_> {
     /// Marks the election that is a step, or else the first one in the range.
@@ -24,7 +24,9 @@ impl Marks<'_> {
         let Some((index, term, vote)) = elections.min_by_key(|(_, term, _)| !is_step(term)) else {
             return;
         };
-        self.add(vote.at, vote.process, MarkSubject::Election(index, ElectionEvent::DecidingVote));
+        let Some(vote) = Message::deciding(run, vote) else { return };
+        self.add(vote.sent, vote.from, MarkSubject::Election(index, ElectionEvent::DecidingVote));
+        self.messages.push(vote);
         if let Some(at) = self.last_heartbeat(index, term) {
             self.add(at, term.process, MarkSubject::Election(index, ElectionEvent::LastHeartbeat));
         }

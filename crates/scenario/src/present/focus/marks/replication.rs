@@ -1,18 +1,13 @@
 //! Marks for the way of a grant to the server that leads next.
 
-use actors::types::{Msg, Note, SimTypes};
+use actors::types::{Note, SimTypes};
 use document::model::Lock;
-use kernel::{InputKind, ProcessId, Record, RecordKind, Span};
-use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Peer, etcd, redis_replicated};
-use raft::Message;
+use kernel::{ProcessId, Record, RecordKind, Span};
 
 use super::{LeaseEvent, MarkSubject, Marks};
 use crate::judge::facts::{Clocks, Ending, LeaderTerm, Lease};
-use crate::world::topology::Group;
-
-/// Number of records before a grant that are searched for the confirmations of its log entry.
-const SEARCHED_RECORDS: usize = 2_000;
+use crate::judge::logs::LogWrite;
+use crate::present::system::Message;
 
 /// A lease that was open when another server became the leader.
 #[derive(Clone, Copy)]
@@ -22,29 +17,6 @@ struct Inherited<'a> {
     /// Server that granted the lease.
     from: ProcessId,
     term: &'a LeaderTerm,
-    /// Records from shortly before the grant to the start of the term.
-    records: &'a [Record<SimTypes>],
-    /// Index of the grant in `records`.
-    grant: usize,
-}
-
-/// Returns the index up to which a record confirms the log to a leader.
-fn confirmed(record: &Record<SimTypes>, leader: ProcessId) -> Option<u64> {
-    let RecordKind::Sent { to, msg: Msg::Lock(msg), .. } = &record.what else { return None };
-    let through = match msg {
-        locks::Msg::Etcd(etcd::Msg::Peer(Message::Accepted { through, .. })) => *through,
-        locks::Msg::Member(PackedMsg::Other(msg)) => match **msg {
-            MemberMsg::Raft(Message::Accepted { through, .. }) => through,
-            _ => return None,
-        },
-        _ => return None,
-    };
-    (*to == leader).then_some(through)
-}
-
-fn sends_state(record: &Record<SimTypes>) -> bool {
-    let RecordKind::Sent { msg: Msg::Lock(locks::Msg::Peer(peer)), .. } = &record.what else { return false };
-    matches!(&**peer, Peer::Redis(redis_replicated::Peer::State(state)) if !state.is_vote())
 }
 
 impl<'a> Marks<'a> {
@@ -71,66 +43,67 @@ impl<'a> Marks<'a> {
         let takes_part = |lease: &Lease| run.focus.processes.contains(&lease.worker);
         let index = run.facts.leases.iter().rposition(|lease| is_open(lease) && takes_part(lease))?;
         let lease = &run.facts.leases[index];
-        let (from, grant) = (run.trace.get(lease.record)?.process, lease.record.index()?);
-        let first = grant.saturating_sub(SEARCHED_RECORDS);
-        let records = run.trace.records().get(first..term.record.index()?)?;
-        (from != term.process).then_some(Inherited {
-            index,
-            lease,
-            from,
-            term,
-            records,
-            grant: grant - first,
-        })
+        let from = run.trace.get(lease.record)?.process;
+        (from != term.process).then_some(Inherited { index, lease, from, term })
     }
 
-    /// Adds the first state with the grant that reached the next primary, or its absence.
-    fn replica(&mut self, Inherited { index, lease, from, term, records, grant }: Inherited<'_>, lag: Span) {
-        let trace = &self.run.trace;
-        // Heartbeats repeat an older state for as long as the lag holds the grant back.
-        let due = Clocks::new(trace).after(self.run.topology.host_of(from), lease.granted, lag);
-        let is_copy = |record: &&Record<SimTypes>| {
-            let is_arrival = matches!(record.what, RecordKind::Input(InputKind::Message));
-            is_arrival
-                && record.process == term.process
-                && trace
-                    .get(record.cause)
-                    .is_some_and(|sent| sent.process == from && sent.at >= due && sends_state(sent))
-        };
-        let own_term =
-            self.run.facts.leader_terms.iter().rfind(|own| own.process == from && own.from <= lease.granted);
-        let last_chance = own_term.and_then(|own| own.until).map_or(term.from, |until| until.min(term.from));
+    /// Returns the writes with which other servers copy the grant from its server, before the next leader takes over.
+    fn copies(&self, Inherited { index, from, term, .. }: Inherited<'_>) -> Vec<&'a LogWrite> {
+        let (trace, logs) = (&self.run.trace, self.run.logs());
+        let writes = logs.entry_of(index).into_iter().flat_map(|entry| logs.writes_of(entry).skip(1));
+        let is_sent_by_grantor =
+            |write: &LogWrite| trace.get(write.message).is_some_and(|sent| sent.process == from);
+        writes.filter(|write| write.at <= term.from && is_sent_by_grantor(write)).collect()
+    }
+
+    /// Adds the copy that reached the next primary, or its absence. It waits at the primary for the lag.
+    fn replica(&mut self, inherited @ Inherited { index, lease, from, term }: Inherited<'_>, lag: Span) {
+        let run = self.run;
         let is_lost = lease.ended == Some((term.from, Ending::Forgotten));
-        let (at, event) = match records[grant..].iter().find(is_copy) {
-            Some(copy) if !is_lost => (copy.at, LeaseEvent::Copied { from }),
-            None if is_lost => (due.min(last_chance), LeaseEvent::NotCopied { from }),
+        let copy = self.copies(inherited).into_iter().find(|copy| copy.server == term.process);
+        let (message, event) = match copy {
+            Some(copy) if !is_lost => {
+                let Some(sent) = Message::deciding(run, copy.message) else { return };
+                (
+                    Message { sent: lease.granted, worker: Some(lease.worker), ..sent },
+                    LeaseEvent::Copied { from },
+                )
+            }
+            None if is_lost => {
+                let due = Clocks::new(&run.trace).after(run.topology.host_of(from), lease.granted, lag);
+                let mut terms = run.facts.leader_terms.iter();
+                let own_term = terms.rfind(|own| own.process == from && own.from <= lease.granted);
+                let last_chance =
+                    own_term.and_then(|own| own.until).map_or(term.from, |until| until.min(term.from));
+                (
+                    Message::lost_copy(lease, from, term.process, due.min(last_chance)),
+                    LeaseEvent::NotCopied { from },
+                )
+            }
             Some(_) | None => return,
         };
-        self.add(at, term.process, MarkSubject::Lease(index, event));
+        self.add(message.ends, term.process, MarkSubject::Lease(index, event));
+        self.messages.push(message);
     }
 
     /// Adds the followers that stored the grant, and the votes for the next leader.
-    fn majority(&mut self, Inherited { index, lease, from, term, records, grant }: Inherited<'_>) {
+    fn majority(&mut self, inherited @ Inherited { index, lease, from, term }: Inherited<'_>) {
+        let run = self.run;
         if matches!(lease.ended, Some((_, Ending::Forgotten))) {
             return;
         }
-        // The entry of the grant is committed, so it is not after the last one that a follower has confirmed.
-        let Some(entry) = records[..grant].iter().filter_map(|record| confirmed(record, from)).max() else {
-            return;
-        };
+        for copy in self.copies(inherited) {
+            self.add(copy.at, copy.server, MarkSubject::Lease(index, LeaseEvent::Copied { from }));
+            self.messages.extend(Message::deciding(run, copy.message));
+        }
         let is_vote = |record: &&Record<SimTypes>| match record.what {
             RecordKind::Noted(Note::Raft(raft::Note::Voted { term: number, candidate })) => {
                 number == term.term && candidate == term.process && candidate != record.process
             }
             _ => false,
         };
-        for server in self.run.topology.group(Group::LockService) {
-            let mut own = records.iter().filter(|record| record.process == server.process);
-            if let Some(copy) = own.find(|record| confirmed(record, from) >= Some(entry)) {
-                self.add(copy.at, copy.process, MarkSubject::Lease(index, LeaseEvent::Copied { from }));
-            }
-        }
-        for vote in records[grant..].iter().filter(is_vote) {
+        let since_grant = run.trace.records().get(lease.record.0 as usize..term.record.0 as usize);
+        for vote in since_grant.unwrap_or_default().iter().filter(is_vote) {
             self.add(
                 vote.at,
                 vote.process,
