@@ -178,7 +178,7 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     let mut run = simulate(&scenario);
     explore::conclude(&document, &mut run);
     let frame = Frame::of(&run.focus);
-    let layout = timeline::layout(&Scene::framed(&run, &frame), &Options::for_width(WIDTH));
+    let layout = timeline::layout_of_run(&run, &Scene::framed(&run, &frame), &Options::for_width(WIDTH));
     let height = layout.height + CONTROLS_HEIGHT;
     let attributes = attributes(block);
     // A picture would give away what `hide-after` hides.

@@ -5,7 +5,7 @@
 //!
 //! [`layout`] computes a [`Layout`] from a [`Scene`]: plain numbers in CSS pixels, with hit tests
 //! for a pointer. [`paint`] draws the layout with a [`Pen`](paint::Pen), and [`svg`] writes it to a
-//! file. A [`Schedule`](schedule::Schedule) has the times of a playback.
+//! file. [`layout_of_run`] adds the messages and the log entries of the run's trace. A [`Schedule`](schedule::Schedule) has the times of a playback.
 //!
 //! This crate neither runs simulations nor judges them: whether a write was stale is in the facts.
 //!
@@ -28,20 +28,20 @@ mod tests;
 
 #[expect(deprecated, reason = "released programs use it")]
 pub use build::layout_like;
-pub use build::{layout, layout_in, layout_with_selection};
+pub use build::{layout, layout_in, layout_of_run, layout_of_run_in, layout_with_selection};
 pub use document::text::count as with_commas;
 pub use lanes::{Arrangement, Geometry, lanes_of_fault};
 pub use model::{
-    BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, ClockLine,
-    DataBar, Detail, EmptyReceipt, FailoverShade, FaultFamily, FenceLine, FencePart, Flight, FlightPath,
-    Fold, Frame, Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout, LeaderTermBand, LeaseBar,
-    LeaseTick, LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options,
-    PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene, SkewGap, StepBadge, Tick, Timing,
-    TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption, colour_style, cone, describe,
-    describe_receipts, in_flight, lock_caption, messages, role_caption, round_step, subjects, text_width,
-    tone_style,
+    Arrow, BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, Chip,
+    ClockLine, CommitMark, DataBar, Detail, EmptyReceipt, FailoverShade, FaultFamily, FenceLine, FencePart,
+    Flight, FlightPath, Fold, Frame, Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout,
+    LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone,
+    Marker, MessageArrow, Options, PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene,
+    SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption,
+    colour_style, cone, describe, describe_receipts, in_flight, lock_caption, messages, role_caption,
+    round_step, subjects, text_width, tone_style,
 };
 pub use pointer::{
-    BlockPart, Edit, FaultDrag, Hit, SkewDrag, TimingDrag, bar_tip, clock_readings, duration, record, tip,
-    tolerance,
+    BlockPart, Edit, FaultDrag, Hit, SkewDrag, TimingDrag, bar_tip, clock_readings, duration, protocol_tip,
+    record, tip, tolerance,
 };

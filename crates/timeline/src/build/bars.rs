@@ -55,13 +55,6 @@ pub(crate) const LEASE: u8 = 200;
 const WAIT: u8 = 201;
 const BELIEF: u8 = 202;
 
-/// Returns the area of a bar in a server's lane.
-pub(crate) fn server_bar(lane: &Lane, x0: f64, x1: f64) -> Rect {
-    // Of the height that a label does not need, the arrows between the bars get most.
-    let margin = ((lane.body.h - HALF_LINE * 2.0) * 0.35).round().max(3.0);
-    Rect::span(x0, lane.body.y + margin, x1, lane.body.bottom() - margin)
-}
-
 /// Returns the top and the bottom of a row of a lane.
 fn row(lane: &Lane, (from_top, height): (f64, f64)) -> (f64, f64) {
     (lane.body.y + from_top, lane.body.y + from_top + height)
@@ -244,15 +237,16 @@ fn token_label(
     let whole = Rect::span(x0, top, x1, bottom);
     let valid = builder.layout.beliefs[first_piece..].iter().find(|piece| piece.state == BeliefState::Valid);
     let valid = valid.map_or(Rect::default(), |piece| piece.rect);
-    let terms = builder.scene.terms;
-    let [long, short] = hold_texts(builder.scene);
+    let (scene, terms) = (builder.scene, builder.scene.terms);
+    let [long, short] = hold_texts(scene);
     let token = belief.token.filter(|_| terms.tokens_matter() || builder.scene.detail == Detail::All);
     let label = builder.label(lane.hue, 2);
-    match token.map(|token| terms.token(token)) {
-        Some(number) => {
-            let text = format!("token {number}");
+    match token {
+        Some(token) => {
+            let text = format!("token {}", terms.token(token));
+            let shortest = scene.bare_token(token).unwrap_or_else(|| text.clone());
             label
-                .texts(LabelStyle::OnBar, &[&format!("{long}, {text}"), &text, &number], &|width| {
+                .texts(LabelStyle::OnBar, &[&format!("{long}, {text}"), &text, &shortest], &|width| {
                     inside(valid, width)
                 })
                 .texts(LabelStyle::ByBar, &[&text], &|width| {

@@ -7,7 +7,7 @@ use scenario::facts::{Deadline, DeadlineBy, Ending, GrantCopy, Lease};
 use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::{FocusStep, Group, StepSubject};
 
-use crate::build::bars::{LEASE, server_bar};
+use crate::build::bars::LEASE;
 use crate::build::builder::LayoutBuilder;
 use crate::build::timing_handles;
 use crate::model::{Detail, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect, Scene};
@@ -209,7 +209,7 @@ fn copy(builder: &mut LayoutBuilder<'_>, copy: &GrantCopy) {
     else {
         return;
     };
-    let (hue, rect) = (builder.hue(copy.worker), server_bar(&server, x0, x1));
+    let (hue, rect) = (builder.hue(copy.worker), builder.server_bar(&server, x0, x1));
     if builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
         return;
     }
@@ -233,7 +233,7 @@ fn left_copies(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
     else {
         return;
     };
-    let (topology, bar) = (builder.scene.topology, server_bar(&lane, x0, x1));
+    let (topology, bar) = (builder.scene.topology, builder.server_bar(&lane, x0, x1));
     let short = format!("{} of {}", left.len(), topology.group(Group::LockService).count());
     let texts = [&*format!("{} has only {short}", topology.name(lease.worker)), &short];
     builder

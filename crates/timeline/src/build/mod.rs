@@ -3,6 +3,7 @@
 pub(crate) mod bars;
 mod blocks;
 mod builder;
+mod chips;
 mod data;
 mod difference;
 mod failovers;
@@ -11,6 +12,7 @@ mod grants;
 mod lease_events;
 mod left_out;
 mod marks;
+mod messages;
 mod named_holds;
 mod outlines;
 mod receipts;
@@ -18,6 +20,7 @@ mod remarks;
 mod replication;
 pub(crate) mod roles;
 mod rulers;
+mod server_bars;
 mod skew_gaps;
 mod skews;
 mod stale_reads;
@@ -30,19 +33,20 @@ pub(crate) mod write_labels;
 mod writes;
 
 use kernel::FaultId;
+use scenario::Run;
 
 use self::builder::LayoutBuilder;
 use crate::lanes::{Arrangement, Geometry};
 use crate::model::{Layout, Options, Scene};
 
-/// Computes the layout of a scene.
+/// Computes the layout of a scene. Of its messages, it has only the [deciding ones](scenario::Focus::messages).
 pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
     layout_with_selection(scene, options, None)
 }
 
 /// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
 pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    build(LayoutBuilder::new(scene, Geometry::of(scene, options, selected)), selected)
+    build(LayoutBuilder::new(scene, Geometry::of(scene, options, selected)), None, selected)
 }
 
 /// Computes the layout of a scene without moving the axis or a lane. A fault that has no row lies over its lane.
@@ -50,7 +54,17 @@ pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Opt
 /// # Panics
 /// If the geometry was made for a scene with other processes or locks.
 pub fn layout_in(geometry: &Geometry, scene: &Scene<'_>) -> Layout {
-    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), None)
+    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), None, None)
+}
+
+/// Computes the layout of a run's scene, with the messages and log entries for which its scale has room.
+pub fn layout_of_run(run: &Run, scene: &Scene<'_>, options: &Options) -> Layout {
+    build(LayoutBuilder::new(scene, Geometry::of_run(run, scene, options, None)), Some(run), None)
+}
+
+/// Does the same as [`layout_in`], with the messages and log entries for which the [geometry](Geometry::of_run) has room.
+pub fn layout_of_run_in(geometry: &Geometry, run: &Run, scene: &Scene<'_>) -> Layout {
+    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), Some(run), None)
 }
 
 /// Computes the layout of an edited run with the lanes and rows of the `previous` one, so that
@@ -62,12 +76,12 @@ pub fn layout_like(
     options: &Options,
     selected: Option<FaultId>,
 ) -> (Layout, Arrangement) {
-    let (geometry, arrangement) = Geometry::like(previous, scene, options, selected);
-    (build(LayoutBuilder::new(scene, geometry), None), arrangement)
+    let (geometry, arrangement) = Geometry::like(previous, None, scene, options, selected);
+    (build(LayoutBuilder::new(scene, geometry), None, None), arrangement)
 }
 
 /// Adds all items, and the first difference from the run without the `compared` fault.
-fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> Layout {
+fn build(mut builder: LayoutBuilder<'_>, run: Option<&Run>, compared: Option<FaultId>) -> Layout {
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -77,6 +91,12 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> Layout {
     skew_gaps::add(&mut builder);
     lease_events::add(&mut builder);
     bars::add(&mut builder);
+    if let Some(run) = run
+        && builder.has_logs()
+    {
+        chips::add(&mut builder, run);
+    }
+    messages::add(&mut builder, run);
     roles::add(&mut builder);
     replication::add(&mut builder);
     if builder.layout.options.has_handles {

@@ -7,10 +7,10 @@ use scenario::Group;
 use scenario::facts::{Ending, IncidentKind, LeaderTerm, Lease};
 use scenario::focus::{FocusMark, LeaseEvent, MarkSubject};
 
-use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
+use crate::build::server_bars::BarLabel;
 use crate::model::{CandidateBar, Hue, LabelStyle, LeaderTermBand, Rect, Role, RoleBar, Scene};
-use crate::placement::{Obstacle, centred, inside};
+use crate::placement::{Obstacle, at_start, centred, inside};
 
 /// Minimum width of a candidate's bar. An election can take less than a millisecond.
 const CANDIDATE: f64 = 6.0;
@@ -50,7 +50,7 @@ fn area(
 ) -> Option<(usize, Rect)> {
     let (index, lane) = builder.lane(server)?;
     let (x0, x1) = builder.x_range(from, until)?;
-    Some((index, server_bar(&lane, x0, x1)))
+    Some((index, builder.server_bar(&lane, x0, x1)))
 }
 
 /// Adds a bar if its interval is in view and not empty.
@@ -97,8 +97,8 @@ fn leader(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm) {
     if lease_until < until
         && let Some((_, rect)) = area(builder, term.process, lease_until, until)
     {
-        let texts = role_texts(scene, Role::Deposed);
-        builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, texts, &|width| centred(rect, width));
+        let label = BarLabel { hue: Hue::Plain, priority: 1, style: LabelStyle::OnBar, positions: centred };
+        builder.label_bar(rect, label, role_texts(scene, Role::Deposed));
     }
 }
 
@@ -116,9 +116,8 @@ fn leader_label(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, bar: Rect) {
         }
         Some(_) | None => title.clone(),
     };
-    builder
-        .label(Hue::Plain, 2)
-        .texts(LabelStyle::OnBar, &[&long, &title, role], &|width| inside(bar, width));
+    let label = BarLabel { hue: Hue::Plain, priority: 2, style: LabelStyle::OnBar, positions: inside };
+    builder.label_bar(bar, label, &[&long, &title, role]);
 }
 
 fn candidates(builder: &mut LayoutBuilder<'_>) {
@@ -130,9 +129,9 @@ fn candidates(builder: &mut LayoutBuilder<'_>) {
         let rect = Rect::span(left, exact.y, exact.right(), exact.bottom());
         builder.layout.candidates.push(CandidateBar { lane, rect });
         builder.space.occupy(Obstacle::Bar, rect);
-        builder
-            .label(Hue::Plain, 6)
-            .texts(LabelStyle::LeaderTerm, &["candidate"], &|width| centred(rect, width));
+        let priority = if builder.has_logs() { 2 } else { 6 };
+        let label = BarLabel { hue: Hue::Plain, priority, style: LabelStyle::LeaderTerm, positions: centred };
+        builder.label_bar(rect, label, &["candidate"]);
     }
 }
 
@@ -150,16 +149,19 @@ fn follower(builder: &mut LayoutBuilder<'_>, server: ProcessId) {
                 MarkSubject::Lease(_, LeaseEvent::Copied { .. } | LeaseEvent::NotCopied { .. })
             )
         };
-        if let Some(rect) = bar(builder, server, Role::Follower, from, until)
-            && !marks().any(is_copy)
-        {
-            let texts = role_texts(scene, Role::Follower);
-            let takes_part = marks().next().is_some();
-            builder.label(Hue::Plain, if takes_part { 2 } else { 4 }).texts(
-                LabelStyle::LeaderTerm,
-                texts,
-                &|width| inside(rect, width),
-            );
+        let has_stepped_down =
+            scene.facts.leader_terms.iter().any(|term| (term.process, term.until) == (server, Some(from)));
+        if let Some(rect) = bar(builder, server, Role::Follower, from, until) {
+            let label =
+                BarLabel { hue: Hue::Plain, priority: 2, style: LabelStyle::LeaderTerm, positions: inside };
+            let role = role_texts(scene, Role::Follower);
+            if has_stepped_down && builder.x(from).is_some() {
+                let texts = [&*format!("steps down: {}", role[0]), "steps down"];
+                builder.label_bar(rect, BarLabel { positions: at_start, ..label }, &texts);
+            } else if !marks().any(is_copy) && !builder.has_logs() {
+                let takes_part = marks().next().is_some();
+                builder.label_bar(rect, BarLabel { priority: if takes_part { 2 } else { 4 }, ..label }, role);
+            }
         }
         from = from.max(again.unwrap_or(scene.end));
     }

@@ -2,7 +2,6 @@
 
 use scenario::focus::{FocusMark, MarkSubject};
 
-use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
 use crate::model::servers::StaleAnswer;
 use crate::model::{Hue, LabelStyle, MarkSource, Point, Rect};
@@ -25,7 +24,7 @@ fn answer(builder: &mut LayoutBuilder<'_>, mark: &FocusMark) -> Option<()> {
     let (_, server) = builder.lane(mark.process)?;
     let (_, reader) = builder.lane(scene.facts.incidents[incident].process)?;
     let write = misjudged.map(|index| &scene.facts.writes[index]);
-    let from = Point { x, y: server_bar(&server, x, x).bottom() };
+    let from = Point { x, y: builder.server_bar(&server, x, x).bottom() };
     let decision =
         builder.layout.marks.iter().find(|mark| misjudged.map(MarkSource::Write) == Some(mark.source));
     let to = decision.map_or(Point { x, y: reader.body.centre().y }, |decision| decision.centre);

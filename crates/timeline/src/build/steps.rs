@@ -7,6 +7,7 @@ use scenario::{FocusStep, Group, StepSubject};
 use crate::build::builder::LayoutBuilder;
 use crate::build::stores::WALL_ABOVE;
 use crate::build::write_labels::heights;
+use crate::model::protocol::CHIP_HEIGHT;
 use crate::model::{Detail, Hue, LabelStyle, Layout, Mark, MarkSource, Point, Rect, StepBadge};
 use crate::placement::{HALF_LINE, Obstacle, inside, nearest};
 
@@ -117,6 +118,12 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
         {
             let anchor = line.above_ruler(x);
             Some((anchor, Point { x: x + clear, ..anchor }))
+        }
+        _ if builder.has_logs()
+            && let Some((_, lane)) = lanes.of(step.process)
+            && lane.group == Group::LockService =>
+        {
+            Some(above(builder.server_bar(lane, x, x).centre().y - CHIP_HEIGHT / 2.0))
         }
         _ if builder.scene.topology.members[step.process.index()].group == Group::LockService => {
             // The first lane of a lock stands for the folded servers.

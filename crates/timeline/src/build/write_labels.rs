@@ -221,12 +221,14 @@ fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>, write: &Write, chec
     let (long, short) = match (check, write.token) {
         (Check::Nothing | Check::Token | Check::Grant, Some(token)) if terms.tokens_matter() => {
             let number = terms.token(token);
-            let word = if builder.layout.options.captions == Captions::Above { "" } else { "token " };
+            let named = format!("token {number}");
+            let short = builder.scene.bare_token(token).unwrap_or_else(|| named.clone());
             match write.fence {
                 Some(fence) if token < fence && !write.accepted && !is_told => {
-                    (format!("{number} < {}", terms.token(fence)), number)
+                    (format!("{number} < {}", terms.token(fence)), short)
                 }
-                _ => (format!("{word}{number}"), number),
+                _ if builder.layout.options.captions == Captions::Above => (short.clone(), short),
+                _ => (named, short),
             }
         }
         _ => {

@@ -1,12 +1,14 @@
 //! The axis and the lanes of a picture, without their contents.
 
 use kernel::{FaultId, SimTime};
-use scenario::Member;
 use scenario::facts::Block;
+use scenario::{Member, Run};
 
+use super::shared_lanes::Needs;
 use super::{Arrangement, Lanes, brackets, lanes, shared_lanes};
 use crate::model::geometry::between;
 use crate::model::options::Sizes;
+use crate::model::protocol::MessageRoom;
 use crate::model::{Captions, Options, Rect, Scale, Scene, View};
 
 /// The axis and the lanes of a picture. A page keeps them during a drag, and lays out each new run
@@ -22,12 +24,19 @@ pub struct Geometry {
 impl Geometry {
     /// Returns the geometry that suits a scene. The `selected` fault gets a lane.
     pub fn of(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Self {
-        let (geometry, _) = Self::like(&Arrangement::default(), scene, options, selected);
+        let (geometry, _) = Self::like(&Arrangement::default(), None, scene, options, selected);
+        geometry
+    }
+
+    /// Does the same as [`Self::of`], with room for the run's messages and log entries if the scale makes them readable.
+    pub fn of_run(run: &Run, scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Self {
+        let (geometry, _) = Self::like(&Arrangement::default(), Some(run), scene, options, selected);
         geometry
     }
 
     pub(crate) fn like(
         previous: &Arrangement,
+        run: Option<&Run>,
         scene: &Scene<'_>,
         options: &Options,
         selected: Option<FaultId>,
@@ -40,7 +49,9 @@ impl Geometry {
         let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
         let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
-        let (lanes, sizes, arrangement) = lanes(scene, options, &scale, selected, previous);
+        let message_room = run.map_or_else(MessageRoom::default, |run| MessageRoom::of(run, &scale));
+        let needs = Needs { scene, selected, kept: previous, message_room };
+        let (lanes, sizes, arrangement) = lanes(needs, options, &scale);
         (Self { options: *options, scale, sizes, lanes }, arrangement)
     }
 

@@ -7,7 +7,7 @@ pub(crate) mod rows;
 mod shared_lanes;
 
 use document::model::Shape;
-use kernel::{FaultId, ProcessId};
+use kernel::ProcessId;
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
@@ -18,6 +18,7 @@ use crate::lanes::rows::Rows;
 use crate::model::band::BAND_ROW;
 use crate::model::items::SharedLane;
 use crate::model::options::Sizes;
+use crate::model::protocol::MessageRoom;
 use crate::model::{
     Captions, Detail, Heading, HostBracket, Hue, LabelStyle, Lane, LockLane, Options, Rect, Scale, Scene,
     role_caption, text_width,
@@ -40,6 +41,7 @@ pub(crate) struct Lanes {
     pub(crate) footer: Rect,
     pub(crate) hosts: Vec<HostBracket>,
     pub(crate) rows: Rows,
+    pub(crate) message_room: MessageRoom,
     /// Lanes that show a clock, with the area of its row.
     pub(crate) clock_rows: Vec<(usize, Rect)>,
     /// Places for the bands of the faults.
@@ -60,15 +62,9 @@ const GROUPS: [Group; 5] =
 
 /// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
 /// that height, the servers without a fault are folded, first those without a step.
-fn lanes(
-    scene: &Scene<'_>,
-    options: &Options,
-    scale: &Scale,
-    selected: Option<FaultId>,
-    previous: &Arrangement,
-) -> (Lanes, Sizes, Arrangement) {
-    let kept = previous.for_scene(scene);
-    let needs = Needs { scene, selected, kept: &kept };
+fn lanes(previous: Needs<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes, Arrangement) {
+    let (scene, kept) = (previous.scene, previous.kept.for_scene(previous.scene));
+    let needs = Needs { kept: &kept, ..previous };
     let is_shown = |member: &Member| {
         scene.shown.is_none_or(|shown| shown.contains(&member.process))
             || kept.room_of(member.process).is_some()
@@ -76,9 +72,15 @@ fn lanes(
     let (mut lanes, mut sizes) = fitted(needs, options, scale, &is_shown);
     // The lanes matter more than the words of a band, which can be a thin line instead.
     if kept.has_bands && kept.room.is_empty() && options.height.is_some_and(|height| lanes.height > height) {
-        return self::lanes(scene, options, scale, selected, &Arrangement { has_bands: false, ..kept });
+        return self::lanes(
+            Needs { kept: &Arrangement { has_bands: false, ..kept }, ..previous },
+            options,
+            scale,
+        );
     }
-    let can_fold = scene.detail == Detail::Steps && scene.focus.is_some();
+    // A log means nothing without those of the other servers.
+    let can_fold =
+        scene.detail == Detail::Steps && scene.focus.is_some() && !needs.message_room.between_servers;
     for keeps_lane in [Needs::needs_lane, Needs::cannot_fold] {
         if can_fold && options.height.is_some_and(|height| lanes.footer.y > height) {
             let is_needed = |member: &Member| {
@@ -87,8 +89,11 @@ fn lanes(
             (lanes, sizes) = fitted(needs, options, scale, &|member| is_shown(member) && is_needed(member));
         }
     }
-    if can_fold && let Some(fewer) = with_store_in_view(needs, options, scale, &lanes) {
-        (lanes, sizes) = fewer;
+    // All stores if that is possible, and otherwise the first.
+    for wanted in [usize::MAX, 1] {
+        if can_fold && let Some(fewer) = with_stores_in_view(needs, options, scale, &lanes, wanted) {
+            (lanes, sizes) = fewer;
+        }
     }
     let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
     let (with_lane, without_lane) =
@@ -97,20 +102,19 @@ fn lanes(
     (lanes, sizes, arrangement)
 }
 
-/// Folds further servers, and workers without a step, until the first store is within the height. Those with a fault come last.
+/// Folds further servers, and workers without a step, until the `wanted` number of stores is within the height. Those with a fault come last.
 /// Returns `None` if that is not needed, or not enough.
-fn with_store_in_view(
+fn with_stores_in_view(
     needs: Needs<'_>,
     options: &Options,
     scale: &Scale,
     all: &Lanes,
+    wanted: usize,
 ) -> Option<(Lanes, Sizes)> {
     let (scene, height) = (needs.scene, options.height?);
     let hides_store = |of: &Lanes| {
-        of.lanes
-            .iter()
-            .find(|lane| lane.group == Group::Stores)
-            .is_some_and(|store| store.rect.bottom() > height)
+        let stores = of.lanes.iter().filter(|lane| lane.group == Group::Stores);
+        stores.take(wanted).any(|store| store.rect.bottom() > height)
     };
     // A picture without steps, such as that of a compared run, cannot tell which lanes matter.
     if !hides_store(all) || scene.steps().is_empty() {
@@ -184,6 +188,7 @@ fn fitted(
         headings: Vec::new(),
         hosts: Vec::new(),
         rows: Rows::of(scene, &members, &needs.kept.rows),
+        message_room: needs.message_room,
         clock_rows: Vec::new(),
         bands: Vec::new(),
         of_process: vec![0; scene.topology.members.len()],
@@ -330,6 +335,7 @@ impl Lanes {
                     Group::LockService if has_clock_row && scene.topology.shape == Shape::SingleRecord => {
                         sizes.gap
                     }
+                    Group::LockService if self.message_room.between_servers => sizes.log,
                     Group::LockService => sizes.server,
                     Group::Workers => sizes.worker,
                     // The further nodes of a journal decide no writes.

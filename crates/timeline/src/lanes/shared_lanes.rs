@@ -10,6 +10,7 @@ use scenario::{Group, Member, StepSubject, Topology};
 use super::Arrangement;
 use crate::model::fault_sides::{is_shown_on, smaller_side};
 use crate::model::items::SharedLane;
+use crate::model::protocol::MessageRoom;
 use crate::model::{Detail, Layout, Scale, Scene};
 
 /// Distance in pixels within which two instants look the same.
@@ -99,6 +100,7 @@ pub(super) struct Needs<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) selected: Option<FaultId>,
     pub(super) kept: &'a Arrangement,
+    pub(super) message_room: MessageRoom,
 }
 
 impl Needs<'_> {
@@ -143,7 +145,7 @@ impl Needs<'_> {
 pub(super) fn of(needs: Needs<'_>, scale: &Scale, members: &[&Member]) -> Vec<SharedLane> {
     let scene = needs.scene;
     let mut shared = Vec::new();
-    if scene.detail != Detail::Steps || scene.focus.is_none() {
+    if scene.detail != Detail::Steps || scene.focus.is_none() || needs.message_room.between_servers {
         return shared;
     }
     let mut owners: Vec<(ProcessId, Story<'_>)> = Vec::new();

@@ -16,6 +16,7 @@ pub(crate) mod labels;
 mod layout;
 pub(crate) mod missed;
 pub(crate) mod options;
+pub(crate) mod protocol;
 pub(crate) mod receipt;
 pub(crate) mod ruler;
 mod scale;
@@ -45,6 +46,7 @@ pub use self::layout::{
     WaitLine,
 };
 pub use self::options::{Captions, Options};
+pub use self::protocol::{Arrow, Chip, CommitMark};
 pub use self::receipt::{EmptyReceipt, Receipt, describe_receipts};
 pub use self::ruler::{ClockLine, Reading};
 pub use self::scale::{Scale, Tick, round_step};

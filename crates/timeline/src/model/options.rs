@@ -54,6 +54,8 @@ pub(crate) struct Sizes {
     pub(crate) right_pad: f64,
     pub(crate) side_pad: f64,
     pub(crate) server: f64,
+    /// Lane of a server with its log: a row for labels, and one for chips.
+    pub(crate) log: f64,
     pub(crate) worker: f64,
     pub(crate) store: f64,
     pub(crate) small: f64,
@@ -106,6 +108,7 @@ impl Sizes {
             right_pad: if above { 14.0 } else { 22.0 },
             side_pad: if above { 14.0 } else { 0.0 },
             server: size(30.0, 21.0),
+            log: if above { size(48.0, 36.0) } else { size(62.0, 42.0) },
             worker: belief.0 + belief.1 + size(5.0, 4.0),
             store: data.0 + data.1 + size(20.0, 18.0),
             small: size(26.0, 18.0),

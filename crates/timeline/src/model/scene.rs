@@ -92,6 +92,11 @@ impl<'a> Scene<'a> {
         Some(if is_wall { clock.wall_at(at).as_micros() } else { clock.mono_at(at).as_micros() as i64 })
     }
 
+    /// Returns a token for a place without room for the word "token"; `None` if it could be taken for the number of a step.
+    pub(crate) fn bare_token(&self, token: u64) -> Option<String> {
+        (token > Focus::STEPS_MAX as u64).then(|| self.terms.token(token))
+    }
+
     pub(crate) fn steps(&self) -> &'a [FocusStep] {
         self.focus.map_or(&[], |focus| &focus.steps)
     }

@@ -1,6 +1,7 @@
-//! The items in the lanes of replicated servers: their roles, and the messages that decide a change of the leader.
+//! The items in the lanes of replicated servers: their roles, their timers, and their protocol.
 
-use crate::model::{Hue, Layout, MessageArrow, Point, Rect};
+use crate::model::protocol::ProtocolItems;
+use crate::model::{Layout, MessageArrow, Point, Rect};
 
 /// Role of a running server that is no candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,9 +36,7 @@ pub(crate) struct StaleAnswer {
 pub(crate) struct ServerItems {
     pub(crate) stale_answers: Vec<StaleAnswer>,
     pub(crate) roles: Vec<RoleBar>,
-    /// Copies of a grant, with the colour of its holder.
-    pub(crate) copies: Vec<(MessageArrow, Hue)>,
-    pub(crate) votes: Vec<MessageArrow>,
+    pub(crate) protocol: ProtocolItems,
     /// Parts of followers' bars in which they wait in vain for their leader.
     pub(crate) timeouts: Vec<Rect>,
     /// Parts of leaders' bars from the last heartbeat that a majority acknowledges to the end of the leader lease.
@@ -54,19 +53,9 @@ impl Layout {
         self.server_items().flat_map(|items| &items.roles)
     }
 
-    /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
-    pub fn copies(&self) -> impl Iterator<Item = &MessageArrow> {
-        self.server_items().flat_map(|items| &items.copies).map(|(arrow, _)| arrow)
-    }
-
     /// Returns the ends of the arrows of stale reads.
     pub fn stale_reads(&self) -> impl Iterator<Item = MessageArrow> {
         let answers = self.server_items().flat_map(|items| &items.stale_answers);
         answers.map(|&StaleAnswer { path: [from, .., to], .. }| MessageArrow { from, to, arrives: true })
-    }
-
-    /// Returns the arrows of the votes that complete a majority.
-    pub fn deciding_votes(&self) -> impl Iterator<Item = &MessageArrow> {
-        self.server_items().flat_map(|items| &items.votes)
     }
 }

@@ -39,9 +39,16 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     for bar in layout.roles() {
         writeln!(text, "{} {:?}: {}", names[bar.lane], bar.role, rect(&bar.rect))?;
     }
-    for arrow in layout.copies().chain(layout.deciding_votes()) {
-        let loss = if arrow.arrives { "" } else { ", lost" };
-        writeln!(text, "message from {} to {}{loss}", point(&arrow.from), point(&arrow.to))?;
+    for line in layout.arrows().map(|arrow| arrow.line) {
+        let loss = if line.arrives { "" } else { ", lost" };
+        writeln!(text, "message from {} to {}{loss}", point(&line.from), point(&line.to))?;
+    }
+    for chip in layout.chips() {
+        let hollow = if chip.is_hollow { ", hollow" } else { "" };
+        writeln!(text, "{} chip {}{hollow}: {}", names[chip.lane], chip.text, rect(&chip.rect))?;
+    }
+    for mark in layout.commit_marks() {
+        writeln!(text, "{} commit: {}", names[mark.lane], point(&mark.centre))?;
     }
     for shade in &layout.failovers {
         writeln!(text, "no leader: {}", rect(&shade.rect))?;

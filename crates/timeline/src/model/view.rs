@@ -14,7 +14,7 @@ pub struct View {
 }
 
 /// Minimum length of a view in microseconds. Nothing that happens in less can be told apart by eye.
-const LEAST: u64 = 1_000;
+pub(crate) const LEAST: u64 = 1_000;
 
 impl View {
     /// Returns a view of the whole run.

@@ -10,6 +10,7 @@ mod cone;
 mod flight;
 mod marks;
 mod pen;
+mod protocol;
 mod receipts;
 mod servers;
 mod skews;
@@ -132,7 +133,8 @@ fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     stores::walls(pen, layout);
     skews::rulers(pen, layout);
     blocks::paint(pen, layout, accent.fault);
-    servers::arrows(pen, layout);
+    protocol::arrows(pen, layout);
+    servers::stale_answers(pen, layout);
     bars::stops(pen, layout);
     skews::gaps(pen, layout);
     bars::grips(pen, layout);

@@ -1,14 +1,12 @@
-//! Draws the lanes of replicated servers: the time without a leader, the roles, and the deciding messages.
+//! Draws the lanes of replicated servers: the time without a leader, the roles, and stale answers.
 
 use super::bars::harmful;
 use super::pen::upright;
 use super::{Pen, Tint};
-use crate::model::{FailoverShade, FaultFamily, Layout, MessageArrow, Point, Role};
+use crate::model::{FailoverShade, FaultFamily, Layout, Point, Role};
 
 /// Colour of the events of a failover and an election.
 const ELECTION: Tint = Tint::of(FaultFamily::Crash.hue());
-/// Half the width of the cross at the end of a lost message.
-const CROSS: f64 = 4.0;
 /// Room for the mark of a store's decision at the head of an arrow.
 const DECISION: f64 = 10.0;
 
@@ -40,25 +38,10 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
     }
 }
 
-pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
-    for (copy, hue) in layout.server_items().flat_map(|items| &items.copies) {
-        arrow(pen, copy, Tint::of(*hue));
-    }
-    for vote in layout.deciding_votes() {
-        arrow(pen, vote, ELECTION);
-    }
+pub(super) fn stale_answers(pen: &mut dyn Pen, layout: &Layout) {
     for answer in layout.server_items().flat_map(|items| &items.stale_answers) {
         let [from, top, bottom, to] = answer.path;
         pen.with_dashes(5.0, 3.0, |pen| pen.line(&[from, top, bottom], 2.0, Tint::Bad));
         pen.arrow(bottom, to, DECISION, 2.0, Tint::Bad);
     }
-}
-
-fn arrow(pen: &mut dyn Pen, &MessageArrow { from, to, arrives }: &MessageArrow, colour: Tint) {
-    if arrives {
-        return pen.arrow(from, to, 0.0, 1.5, colour);
-    }
-    pen.line(&[from, to], 1.5, colour);
-    let stroke = |dy: f64| (Point { x: to.x - CROSS, y: to.y - dy }, Point { x: to.x + CROSS, y: to.y + dy });
-    pen.lines(&[stroke(CROSS), stroke(-CROSS)], 2.25, Tint::Bad);
 }

@@ -1,17 +1,21 @@
 //! Draws labels.
 
 use super::skews::SKEW;
-use super::{Align, Pen, Text, Tint, receipts, steps};
+use super::{Align, Pen, Text, Tint, protocol, receipts, steps};
 use crate::model::labels::plate;
-use crate::model::{EmptyReceipt, Hue, Label, LabelStyle, Layout, Point, Receipt, Rect, StepBadge};
+use crate::model::{
+    Chip, CommitMark, EmptyReceipt, Hue, Label, LabelStyle, Layout, Point, Receipt, Rect, StepBadge,
+};
 
-/// A label, a receipt or the number of a step. A curtain never cuts one: it appears whole, or not at all.
+/// A label, a receipt, a chip, the mark of a commit or the number of a step. A curtain never cuts one: it appears whole, or not at all.
 #[derive(Clone, Copy)]
 pub(crate) enum Inscription<'a> {
     Number(&'a StepBadge),
     Label(&'a Label),
     Receipt(&'a Receipt),
     EmptyReceipt(&'a EmptyReceipt),
+    Chip(&'a Chip),
+    Commit(&'a CommitMark),
 }
 
 impl<'a> Inscription<'a> {
@@ -21,16 +25,20 @@ impl<'a> Inscription<'a> {
             .receipts()
             .map(Self::Receipt)
             .chain(layout.empty_receipts().map(Self::EmptyReceipt))
+            .chain(layout.chips().map(Self::Chip))
+            .chain(layout.commit_marks().filter(|mark| mark.is_strong).map(Self::Commit))
             .chain(layout.steps.iter().map(Self::Number))
             .chain(labels.map(Self::Label))
     }
 
-    /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of a number or a receipt.
+    /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of anything else.
     pub(crate) fn revealed_at(self, layout: &Layout) -> f64 {
         match self {
             Self::Number(badge) => badge.anchor.x,
             Self::Receipt(receipt) => layout.scale.x(receipt.items.until),
             Self::EmptyReceipt(receipt) => receipt.rect.right(),
+            Self::Chip(chip) => chip.rect.centre().x,
+            Self::Commit(mark) => mark.centre.x,
             Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
         }
     }
@@ -40,6 +48,8 @@ impl<'a> Inscription<'a> {
             Self::Number(badge) => steps::badge(pen, badge),
             Self::Receipt(receipt) => receipts::receipt(pen, receipt),
             Self::EmptyReceipt(receipt) => receipts::empty(pen, receipt),
+            Self::Chip(chip) => protocol::chip(pen, chip),
+            Self::Commit(mark) => protocol::commit(pen, mark),
             Self::Label(each) => label(pen, layout, each),
         }
     }

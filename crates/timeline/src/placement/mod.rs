@@ -27,7 +27,7 @@ const fn labels_max(priority: u8) -> usize {
 }
 
 /// Distance from the edge of a bar to its label.
-const INSET: f64 = 6.0;
+pub(crate) const INSET: f64 = 6.0;
 /// Distance between an item and a label beside it.
 const GAP: f64 = 5.0;
 /// Distance between an item and the centre line of a label above or below it.

@@ -3,6 +3,7 @@
 use document::text::{possessive, token};
 use kernel::SimTime;
 use scenario::facts::{Failover, Succession, WriteKind, failovers};
+use scenario::system::Stage;
 use scenario::terms::StoreTerms;
 use scenario::{FocusStep, Run, StepSubject, system};
 
@@ -101,29 +102,33 @@ fn election(run: &Run) -> Option<Failover> {
     })
 }
 
-/// Returns the steps, and between them the stages of each change of the leader.
+/// Returns the steps, and between them the stages of each change of the leader, and of the commit of the grant that it inherits.
 pub(super) fn with_stages(run: &Run) -> Vec<Stop> {
     let mut stops = of_steps(run);
+    insert_stages(&mut stops, system::commit_stages(run), None);
     for failover in successions(run) {
-        let (mut first, mut last) = (None, None::<usize>);
-        for stage in system::stages(run, &failover) {
-            // A stage follows the fault and the earlier stages, and precedes the steps that it causes.
-            let earliest = last.map_or(0, |last| last + 1);
-            let place =
-                stops.partition_point(|stop| stop.at < stage.to || stop.at <= failover.from).max(earliest);
-            last = Some(place);
-            let before = Some(Caption::line(stage.sentence));
-            let stage_from = Some(stage.from);
-            stops.insert(
-                place,
-                Stop { at: stage.to, stage_from, write: None, before, after: None, shows_servers: true },
-            );
-            // A write between two stages needs the timeline.
-            let between = &mut stops[*first.get_or_insert(place)..place];
-            between.iter_mut().for_each(|stop| stop.shows_servers = stop.write.is_none());
-        }
+        insert_stages(&mut stops, system::stages(run, &failover), Some(failover.from));
     }
     stops
+}
+
+/// Inserts stages in order of time. Each follows the `fault` and the earlier stages, and precedes the steps that it causes.
+fn insert_stages(stops: &mut Vec<Stop>, stages: Vec<Stage>, fault: Option<SimTime>) {
+    let (mut first, mut last) = (None, None::<usize>);
+    for stage in stages {
+        let earliest = last.map_or(0, |last| last + 1);
+        let place = stops.partition_point(|stop| stop.at < stage.to || Some(stop.at) <= fault).max(earliest);
+        last = Some(place);
+        let before = Some(Caption::line(stage.sentence));
+        let stage_from = Some(stage.from);
+        stops.insert(
+            place,
+            Stop { at: stage.to, stage_from, write: None, before, after: None, shows_servers: true },
+        );
+        // A write between two stages needs the timeline.
+        let between = &mut stops[*first.get_or_insert(place)..place];
+        between.iter_mut().for_each(|stop| stop.shows_servers = stop.write.is_none());
+    }
 }
 
 /// Announces a write without giving the store's decision away. `since` is the instant of the previous step.

@@ -58,8 +58,10 @@ impl Animation {
         let (mut since, mut before_steps) = (Span::ZERO, Vec::new());
         for leg in &schedule.legs {
             let scene = Scene { until: shown_until(&run.focus.steps, leg.step), ..*scene };
-            let (class, layout) =
-                (self.shown_between(since, leg.arrives), crate::build::layout(&scene, &layout.options));
+            let (class, layout) = (
+                self.shown_between(since, leg.arrives),
+                crate::build::layout_of_run(run, &scene, &layout.options),
+            );
             passing_group(pen, &class, |pen| {
                 paint::picture(pen, &layout, &Accent::default());
                 paint::marks_without_words(pen, &layout, &Accent::default());

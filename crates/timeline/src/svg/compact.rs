@@ -64,7 +64,7 @@ pub fn compact_layout(run: &Run, frame: &Frame, width: f64, height: Option<f64>)
         has_handles: false,
         ..Options::for_width(width)
     };
-    crate::build::layout(&scene, &options)
+    crate::build::layout_of_run(run, &scene, &options)
 }
 
 /// Returns the SVG elements of the compact picture of a run, one on each line. They fit into this size, and have

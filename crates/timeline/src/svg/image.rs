@@ -173,7 +173,7 @@ impl SvgImage {
     /// Adds the timeline.
     fn lanes(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame, animation: Option<&mut Animation>) {
         let scene = Scene::framed(run, frame);
-        let layout = svg_layout(&scene, picture.view.unwrap_or(frame.view), self.width);
+        let layout = svg_layout(run, &scene, picture.view.unwrap_or(frame.view), self.width);
         let margin = if layout.options.captions == Captions::Above { MARGIN_NARROW } else { MARGIN };
         let (x, y) = (number(margin), number(self.height));
         self.pen.elements.push_str(&format!("<g transform=\"translate({x} {y})\">\n"));
@@ -331,7 +331,7 @@ fn compact_caption(pen: &mut SvgPen, area: Rect, name: &str, note: &str) {
 
 /// Returns the page's layout for a picture of this width, with a column that fits the names, and without
 /// drag handles.
-fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
+fn svg_layout(run: &Run, scene: &Scene<'_>, view: View, image: f64) -> Layout {
     let mut options = Options {
         view: Some(view),
         type_scale: TYPE_SCALE_BOLD,
@@ -348,7 +348,7 @@ fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
         }
         Captions::Above => options.width -= 2.0 * MARGIN_NARROW,
     }
-    crate::build::layout(scene, &options)
+    crate::build::layout_of_run(run, scene, &options)
 }
 
 pub(super) fn name_width(name: &str) -> f64 {

@@ -9,7 +9,7 @@ use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
-use crate::build::layout;
+use crate::build::layout_of_run;
 use crate::model::{Captions, Frame, Layout, Options, Scene, colour_style};
 use crate::schedule::Schedule;
 
@@ -104,7 +104,7 @@ pub fn preview_layout(run: &Run, width: f64) -> Layout {
     let frame = Frame::of(&run.focus);
     let options =
         Options { height, view: Some(frame.view), type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
-    layout(&Scene::framed(run, &frame), &options)
+    layout_of_run(run, &Scene::framed(run, &frame), &options)
 }
 
 fn timeline(run: &Run, width: f64, schedule: Option<&Schedule>) -> String {
@@ -125,7 +125,7 @@ fn timeline(run: &Run, width: f64, schedule: Option<&Schedule>) -> String {
     }
     // The page stretches the picture to its window, but no further than the lanes grow.
     let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options };
-    let height_max = number(crate::build::layout(&scene, &tallest).height);
+    let height_max = number(layout_of_run(run, &scene, &tallest).height);
     let (width, height, shown) = (number(width), number(layout.height), pen.elements);
     format!(
         "<svg id=\"{id}\" class=\"preview-{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \

@@ -68,8 +68,9 @@ fn the_reading_that_ends_a_lease_is_marked() {
 
 #[test]
 fn a_new_leader_is_a_step_and_has_stages() {
+    // The commit of an inherited grant has three stages, and an election four.
     for (story, variant, stages) in
-        [("failover", Some("etcd"), 4), ("two-leaders", None, 4), ("raft", None, 4)]
+        [("failover", Some("etcd"), 7), ("two-leaders", None, 4), ("raft", None, 4)]
     {
         let run = played(story, variant, &[]).explained();
         let (steps, term) = (&run.focus.steps, &run.facts.leader_terms[1]);

@@ -8,13 +8,17 @@ use fencepost_tests::{cases, played};
 use kernel::{SimTime, Span};
 use scenario::facts::FaultTarget;
 use scenario::{Focus, Run, StepSubject, Tone, lesson};
-use timeline::{Detail, Frame, Layout, Options, Scene, View, layout};
+use timeline::{Detail, Frame, Layout, Options, Scene, View, layout_of_run};
 
 const FIRST: &str = "kleppmann-gc-pause";
 pub(crate) const WIDTHS: [f64; 3] = [366.0, 930.0, 1_400.0];
 
 pub(crate) fn framed(run: &Run, frame: &Frame, width: f64) -> Layout {
-    layout(&Scene::framed(run, frame), &Options { view: Some(frame.view), ..Options::for_width(width) })
+    layout_of_run(
+        run,
+        &Scene::framed(run, frame),
+        &Options { view: Some(frame.view), ..Options::for_width(width) },
+    )
 }
 
 fn focus_defects(run: &Run) -> Vec<String> {

@@ -163,8 +163,9 @@ fn leaders(view: &SystemView) -> usize {
 
 #[test]
 fn an_election_stops_at_the_timeout_the_request_the_vote_and_the_new_leader() {
-    let [timeout, request, vote, elected] = &stages(FIRST_STORY.name, "4300ms")[..] else {
-        panic!("four stages")
+    let [_copy, _majority, _grant, timeout, request, vote, elected] = &stages(FIRST_STORY.name, "4300ms")[..]
+    else {
+        panic!("three stages of the commit, and four of the election")
     };
     let carries = |view: &SystemView, name: &str| view.messages.iter().any(|message| message.name == name);
     assert!(timeout.servers.iter().any(|server| server.election_timer.is_some_and(|left| left < 0.001)));

@@ -6,7 +6,7 @@ use fencepost_tests::layouts::{SIZES, TYPE_SCALE, fault_defects, label_defects, 
 use fencepost_tests::{ScenarioCase, cases, played};
 use kernel::{FaultId, Rng, Span, Stream};
 use scenario::{Group, Run, simulate};
-use timeline::{Frame, Geometry, Layout, Point, Scene, SkewDrag, layout_in, tolerance};
+use timeline::{Frame, Geometry, Layout, Point, Scene, SkewDrag, layout_of_run_in, tolerance};
 
 use crate::sampling::{sample, seeds};
 
@@ -17,7 +17,7 @@ fn picture(run: &Run, size: (f64, f64), selected: Option<FaultId>) -> Layout {
     let mut frame = Frame::of(&run.focus);
     frame.unfold_active(run);
     let scene = Scene::framed(run, &frame);
-    layout_in(&Geometry::of(&scene, &options_for(&frame, size), selected), &scene)
+    layout_of_run_in(&Geometry::of_run(run, &scene, &options_for(&frame, size), selected), run, &scene)
 }
 
 /// Returns each story with one of the common faults at a seeded place, and that fault.
@@ -55,7 +55,8 @@ fn touching_labels(layout: &Layout) -> Vec<String> {
 
 #[test]
 fn a_drop_leaves_few_labels_and_none_touches_another() {
-    let drops = drops(sample(120, 2_000));
+    // The median of fewer drops varies by a label with the list of stories.
+    let drops = drops(sample(500, 2_000));
     let mut defects = Vec::new();
     for size in SIZES {
         let mut counts = Vec::new();

@@ -5,3 +5,4 @@ mod chapter_faults;
 mod editing;
 mod figures;
 mod gestures;
+mod laws_of_messages;

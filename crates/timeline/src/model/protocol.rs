@@ -1,0 +1,143 @@
+//! The protocol of the lock service in a picture: messages as arrows, log entries as chips, and their commits.
+
+use kernel::Span;
+use scenario::system::{Message, Prominence, Topic};
+use scenario::{Group, Run};
+
+use crate::model::{Hue, Layout, MessageArrow, Point, Rect, Scale, view};
+
+/// Width in pixels from which on the way of a message has a readable slant.
+const SLANT_MIN: f64 = 7.0;
+
+/// Font size and height of a chip.
+pub(crate) const CHIP_FONT: f64 = 12.0;
+pub(crate) const CHIP_HEIGHT: f64 = 18.0;
+
+/// The messages for which a scale has room. It follows from the links, and not from the events, so it stays during a drag.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct MessageRoom {
+    /// Messages between replicated servers. Their lanes then have the chips, too.
+    pub(crate) between_servers: bool,
+    pub(crate) of_workers: bool,
+}
+
+impl MessageRoom {
+    pub(crate) fn of(run: &Run, scale: &Scale) -> Self {
+        let topology = &run.topology;
+        let Some(first) = topology.group(Group::LockService).next().filter(|_| !run.is_recorded()) else {
+            return Self::default();
+        };
+        let longest_delay = |group: Group| {
+            let others = topology.group(group).filter(|other| other.host != first.host);
+            others.take(LINKS_TRIED).map(|other| run.usual_delay(first.process, other.process)).max()
+        };
+        // No zoom would give faster messages more room.
+        let is_closest = scale.to().since(scale.from()).as_micros() <= view::LEAST;
+        let is_readable = |delay: Span| is_closest || delay.as_micros() as i64 >= scale.micros_of(SLANT_MIN);
+        let of_workers = longest_delay(Group::Workers).is_some_and(is_readable);
+        let between_servers = longest_delay(Group::LockService).map_or(of_workers, is_readable);
+        Self { between_servers: between_servers && topology.shape.has_leader(), of_workers }
+    }
+}
+
+/// Number of links of a server that stand for all.
+const LINKS_TRIED: usize = 6;
+
+/// A message in the picture.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Arrow {
+    pub message: Message,
+    /// The part of its way that is in view.
+    pub line: MessageArrow,
+    pub hue: Hue,
+    /// False if the message ends after the view, so that the line has neither a head nor a cross.
+    pub has_end: bool,
+}
+
+/// The entries that a server stores at one instant.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Chip {
+    pub lane: usize,
+    /// Index in [`ServerLogs::writes`](scenario::logs::ServerLogs::writes).
+    pub write: usize,
+    /// Its middle is at that instant.
+    pub rect: Rect,
+    /// Empty if there is no room for it.
+    pub text: String,
+    pub hue: Hue,
+    /// True if an entry decides a grant.
+    pub is_strong: bool,
+    /// True if no entry is ever committed.
+    pub is_hollow: bool,
+}
+
+/// The instant at which a leader commits entries.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct CommitMark {
+    pub lane: usize,
+    /// Index in [`ServerLogs::commits`](scenario::logs::ServerLogs::commits).
+    pub commit: usize,
+    pub centre: Point,
+    pub hue: Hue,
+    /// True if an entry decides a grant.
+    pub is_strong: bool,
+}
+
+impl CommitMark {
+    pub fn area(&self) -> Rect {
+        Rect::around(self.centre, if self.is_strong { CHIP_HEIGHT / 2.0 } else { 4.0 })
+    }
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct ProtocolItems {
+    /// From the faintest to the strongest.
+    pub(crate) arrows: Vec<Arrow>,
+    pub(crate) chips: Vec<Chip>,
+    pub(crate) commits: Vec<CommitMark>,
+    /// Lines from the chip of an entry to the place at which its server replaces it.
+    pub(crate) replacements: Vec<(Point, Point, Hue)>,
+}
+
+impl Layout {
+    pub(crate) fn protocol(&self) -> impl Iterator<Item = &ProtocolItems> {
+        self.server_items().map(|items| &items.protocol)
+    }
+
+    pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
+        self.protocol().flat_map(|items| &items.arrows)
+    }
+
+    pub fn chips(&self) -> impl Iterator<Item = &Chip> {
+        self.protocol().flat_map(|items| &items.chips)
+    }
+
+    pub fn commit_marks(&self) -> impl Iterator<Item = &CommitMark> {
+        self.protocol().flat_map(|items| &items.commits)
+    }
+
+    /// Returns true if the picture has more messages than those that it has at every scale.
+    pub fn shows_messages(&self) -> bool {
+        self.arrows().any(|arrow| arrow.message.prominence != Prominence::Deciding)
+    }
+
+    /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
+    pub fn copies(&self) -> impl Iterator<Item = &MessageArrow> {
+        self.deciding(Topic::Replication)
+    }
+
+    /// Returns the arrows of the votes that complete a majority.
+    pub fn deciding_votes(&self) -> impl Iterator<Item = &MessageArrow> {
+        self.deciding(Topic::Election)
+    }
+
+    fn deciding(&self, topic: Topic) -> impl Iterator<Item = &MessageArrow> {
+        let wanted = (topic, Prominence::Deciding);
+        let arrows =
+            self.arrows().filter(move |arrow| (arrow.message.topic, arrow.message.prominence) == wanted);
+        arrows.map(|arrow| &arrow.line)
+    }
+}
