@@ -33,5 +33,5 @@ stories! {
     handover lab none sweeper_storm sidecar fence_options versioned_row
     session_checked s3_manifest external_api dynamodb stream id_generator kafka journal sql row_lock
     leader_election_lost message_processed_twice lock_never_released clock_skew failover two_leaders
-    playground double_charge stale_read controller_epoch
+    playground double_charge stale_read controller_epoch early_expiry lost_token raft_log
 }

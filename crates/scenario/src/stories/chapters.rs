@@ -75,7 +75,7 @@ const fn etcd(answer: &'static str) -> ChapterMove {
 }
 
 /// The chapters of the page, in order. The list can grow at any position.
-pub const PAGE_CHAPTERS: &[Chapter] = &[PAUSE, EARLY_EXPIRY, LOST_TOKEN, TWO_LEADERS];
+pub const PAGE_CHAPTERS: &[Chapter] = &[PAUSE, EARLY_EXPIRY, LOST_TOKEN, RAFT_LOG, TWO_LEADERS];
 
 /// Four chapters, which stay as they are for the programs that read them. The page has the [`PAGE_CHAPTERS`].
 pub const CHAPTERS: &[Chapter] = &[PAUSE, CLOCK_SKEW, FAILOVER, TWO_LEADERS];
@@ -156,6 +156,39 @@ const LOST_TOKEN: Chapter = Chapter {
     ..FAILOVER
 };
 
+const RAFT_LOG: Chapter = Chapter {
+    name: "raft-log",
+    story: "raft-log",
+    label: "Raft",
+    original_label: "Failover",
+    question: "Why does Raft keep the token that Redis lost?",
+    answer: "It answers only once a majority has the entry. These servers are slow on purpose.",
+    moves: &[
+        ChapterMove {
+            variant: "cut-off",
+            label: "No majority",
+            button: "Cut the leader off",
+            answer: "An entry without a majority is no grant: A gets no answer, and the entry is replaced.",
+        },
+        ChapterMove {
+            variant: "behind",
+            label: "n3 is behind",
+            button: "Let n3 miss the entry",
+            answer: "A server that lacks the entry cannot win an election: the others refuse their votes.",
+        },
+        ChapterMove {
+            variant: "paused",
+            label: "A is paused",
+            button: "Pause A instead",
+            answer: "It keeps the token, but cannot stop a paused holder. That still takes the fence.",
+        },
+    ],
+    sequel: None,
+    goal: None,
+    replaces_fault: false,
+    narration: &[],
+};
+
 const TWO_LEADERS: Chapter = Chapter {
     name: "two-leaders",
     story: "two-leaders",
@@ -164,7 +197,7 @@ const TWO_LEADERS: Chapter = Chapter {
     question: "Can Raft have two leaders?",
     answer: "Yes: a leader that is cut off misses the next election, and only some libraries make it step down.",
     moves: &[
-        fence("Yes, but their terms differ, so a fence can reject the write of the older one."),
+        fence("Yes, but the term is now the token, so a fence can reject the write of the older one."),
         ChapterMove {
             variant: "lease",
             label: "Leader lease",

@@ -80,6 +80,7 @@ pub const fn stories() -> &'static [Story] {
         "controller-epoch",
         "early-expiry",
         "lost-token",
+        "raft-log",
     ]
 }
 

@@ -10,6 +10,7 @@ mod marks;
 mod mechanisms;
 mod now;
 mod page_files;
+mod protocol;
 mod receipts;
 mod roles;
 mod rulers;

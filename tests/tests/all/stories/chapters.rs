@@ -32,10 +32,11 @@ fn all_chapters() -> Vec<&'static Chapter> {
 
 #[test]
 fn each_move_has_its_result() {
-    let promised: [&[StaleWrite]; 6] = [
+    let promised: [&[StaleWrite]; 7] = [
         &[ChargesTwice(3), Rejected, ChargesTwice(1)],
         &[ChargesTwice(4), Rejected, NotSent],
         &[ChargesTwice(4), Rejected, NotSent],
+        &[NotSent, NotSent, NotSent, Rejected],
         &[Overwrites, Rejected, NotSent, Overwrites, NotSent],
         &[Overwrites, Rejected, NotSent],
         &[Overwrites, NotSent],
@@ -51,7 +52,9 @@ fn each_move_has_its_result() {
 
 #[test]
 fn each_chapter_has_one_fault_that_can_be_dragged_away() {
-    for (chapter, harmless) in all_chapters().into_iter().zip(["18.5s", "19s", "19.5s", "1.9s", "9s", "4s"]) {
+    for (chapter, harmless) in
+        all_chapters().into_iter().zip(["18.5s", "19s", "19.5s", "9s", "1.9s", "9s", "4s"])
+    {
         assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
         let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
         assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
@@ -62,9 +65,9 @@ fn each_chapter_has_one_fault_that_can_be_dragged_away() {
 fn each_chapter_names_a_goal_that_exists() {
     let goals: Vec<_> = PAGE_CHAPTERS
         .iter()
-        .map(|chapter| explore::PlaygroundGoal::index_of(chapter.goal.unwrap()))
+        .map(|chapter| chapter.goal.map(|goal| explore::PlaygroundGoal::index_of(goal).unwrap()))
         .collect();
-    assert_eq!(goals, [0, 1, 2, 3].map(Some));
+    assert_eq!(goals, [Some(0), Some(1), Some(2), None, Some(3)]);
 }
 
 /// Each caption but the first is about the process of one step.
@@ -191,7 +194,9 @@ fn no_answer_is_confirmed_without_the_fault() {
             let name = variant.name.as_deref();
             assert!(variant.is_confirmed_by(&played(chapter.story, name, &[])));
             if variant.has_faults() {
-                let calm = played(chapter.story, name, &[("fault.0.enabled", "false")]);
+                let first =
+                    format!("fault.{}.enabled", played(chapter.story, name, &[]).topology.faults[0].id);
+                let calm = played(chapter.story, name, &[(&first, "false")]);
                 assert!(!variant.is_confirmed_by(&calm), "{} {name:?}", chapter.story);
             }
         }
