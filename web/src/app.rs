@@ -35,6 +35,7 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::canvas::height_of;
+use crate::ui::flow::Only;
 use crate::ui::format::px;
 use crate::ui::screen::Screen;
 use crate::ui::terms::Definition;
@@ -153,15 +154,15 @@ fn Page(room: Room) -> impl IntoView {
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:showing-cell=move || finder.shown.read().is_some()
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
-            <Show when=move || is_guided.get()><ChapterBar /></Show>
+            <Only when=move || is_guided.get()><ChapterBar /></Only>
             <GoalBar new />
             <LessonPanel />
             <Verdict revise is_guided open_other_faults=move || tabs.show(Tab::OtherFaults)>
                 <VerdictButtons />
                 <AttackButtons />
-                <Show when=move || !playground.is_open.get() || playground.offers_fence()>
+                <Only when=move || !playground.is_open.get() || playground.offers_fence()>
                     <FenceSwitch raises_first=playground.is_open />
-                </Show>
+                </Only>
             </Verdict>
             <CellRun />
             <CardsBelowVerdict />
@@ -174,8 +175,8 @@ fn Page(room: Room) -> impl IntoView {
                 <Timeline main=true />
                 <NowInPlaceOfTimeline />
             </div>
-            <Show when=move || playground.is_judged.get() && !compare.is_open()><AttackBands /></Show>
-            <Show when=move || compare.is_open()><Compared height=room.height /></Show>
+            <Only when=move || playground.is_judged.get() && !compare.is_open()><AttackBands /></Only>
+            <Only when=move || compare.is_open()><Compared height=room.height /></Only>
             <div class="selected"><SelectedFault /><ProgramButton /><ViewButtons /><DropLine /></div>
             <SidePanel differs=compare.differs(|divergence| &divergence.one) />
         </main>

@@ -36,7 +36,7 @@ async fn tap(page: &Page, pointer: Pointer, css: &str) {
 
 /// The actions include one for each playback, to skip it.
 #[test]
-fn the_bar_leads_through_all_chapters_and_their_goals_in_24_actions() {
+fn the_bar_leads_through_all_chapters_and_their_goals_in_29_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("chapters", Site::of(dist()), async move |page| {
             page.open("").await;
@@ -81,9 +81,9 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_24_actions() {
                 }
             }
             is_at_goal(&page, "repair").await;
-            assert!(actions <= 24, "{actions}");
+            assert!(actions <= 29, "{actions}");
             page.visit("").await;
-            assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4"]);
+            assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4", "5"]);
         });
     }
 }

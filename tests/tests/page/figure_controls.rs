@@ -83,10 +83,12 @@ async fn other_faults_are_listed_and_lanes_unfold(reader: &Reader<'_>) {
 async fn the_menu_takes_a_press_and_closes_after_one_outside(reader: &Reader<'_>) {
     reader.taps("#more summary").await;
     reader.sees("#reset:disabled").await;
-    reader.taps("#messages").await;
+    reader.taps("#fence-switch").await;
+    reader.taps("#more summary").await;
+    reader.taps("#reset").await;
     reader.sees("#more:not([open]) summary:focus").await;
     reader.taps("#more summary").await;
-    reader.sees("#messages[aria-pressed=true]").await;
+    reader.sees("#reset:disabled").await;
     reader.taps("#speed").await;
     reader.sees("#more[open] #speed:focus").await;
     // The open list would take the next press, and WebDriver's keys do not reach that of Firefox.

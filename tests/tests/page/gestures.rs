@@ -131,8 +131,6 @@ async fn a_happening_shows_what_led_to_it(page: &Page) {
         page.attrs("#events tr[data-event]", "data-reach").await.iter().all(String::is_empty)
     })
     .await;
-    page.more("#messages").await;
-    page.screenshot("look-messages").await;
 }
 
 /// A comparison applies later edits to both runs and marks the events that differ.

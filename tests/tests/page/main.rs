@@ -67,6 +67,7 @@ mod links;
 mod loading;
 mod locks;
 mod long_runs;
+mod messages;
 mod move_time;
 mod one_screen;
 mod outcomes;

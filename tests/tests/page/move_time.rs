@@ -97,5 +97,11 @@ fn a_move_is_measured() {
             println!("measured: a move in {story}: {own:.1} ms{}", ratio.unwrap_or_default());
             println!("measured: a move of a new pause in {story}: {new:.1} ms, {:.2} of that", new / own);
         }
+        let (mut with_messages, mut without) = (0.0, 0.0);
+        for _ in 0..TURNS {
+            with_messages += millis_per_move(&pages[0].0, "#v=1&story=raft-log", Held::FirstFault).await;
+            without += millis_per_move(&pages[0].0, "#v=1&story=double-charge", Held::FirstFault).await;
+        }
+        println!("measured: a move in raft-log: {:.2} of one in double-charge", with_messages / without);
     });
 }

@@ -38,7 +38,7 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
         in_browser("playground", Site::of(dist()), async move |page| {
             page.open("").await;
             page.resize(width, height).await;
-            page.open_place(5).await;
+            page.open_place(6).await;
             for (goal, fault, lane) in ATTACKS {
                 is_at_goal(&page, goal).await;
                 page.shows_run_of("playground", None, &[]).await;

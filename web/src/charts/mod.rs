@@ -17,6 +17,7 @@ use timeline::Hue;
 
 use crate::state::session::Session;
 use crate::ui::colours::hue_colour;
+use crate::ui::flow::Only;
 pub(crate) use curves::Curves;
 use picture::Picture;
 pub(crate) use trade_off::TradeOffChart;
@@ -28,7 +29,7 @@ pub(crate) fn Charts() -> impl IntoView {
     let has_wrong_clock = move || !series::clocks(&session.run.read()).iter().all(HostClocks::are_exact);
     view! {
         <leases::Leases />
-        <Show when=has_wrong_clock><clocks::Clocks /></Show>
+        <Only when=has_wrong_clock><clocks::Clocks /></Only>
     }
 }
 

@@ -24,8 +24,8 @@ use crate::state::session::{OpenRequest, Session};
 use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
-use crate::ui::buttons::Toggle;
 use crate::ui::canvas::height_of;
+use crate::ui::flow::Only;
 use crate::ui::menu::Menu;
 use crate::ui::scroll::reveal_opened;
 use crate::ui::signal::SetIfChanged as _;
@@ -105,32 +105,31 @@ pub(super) fn figure(
         <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
             on:click=move |_| is_used.set_if_changed(true)>
             <Verdict open_other_faults=move || shows_other_faults.update(|shows| *shows = !*shows)><FenceSwitch /></Verdict>
-            <Show when=move || shows_other_faults.get()><OtherFaultsDetails /></Show>
+            <Only when=move || shows_other_faults.get()><OtherFaultsDetails /></Only>
             <Rejection />
-            <Show when=move || shows_palette.get()><FigurePalette /></Show>
+            <Only when=move || shows_palette.get()><FigurePalette /></Only>
             <div class="figure-pictures" node_ref=pictures>
                 <div class="figure-timeline"><Timeline main=true /></div>
-                <Show when=move || shows_now.get()>
+                <Only when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
-                </Show>
+                </Only>
             </div>
-            <Show when=move || shows_palette.get()><div class="figure-answer"><FaultAnswer /><DropLine /></div></Show>
+            <Only when=move || shows_palette.get()><div class="figure-answer"><FaultAnswer /><DropLine /></div></Only>
             <div class="controls">
                 <PlaybackButtons />
                 <ViewButtons />
                 <EditButtons />
                 <Menu id="more" label="⋯" name="More">
                     <Reset />
-                    <Toggle id="messages" label="Messages as lines" is_on=zoom.messages />
                     <Speed />
                 </Menu>
             </div>
-            <Show when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Show>
+            <Only when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Only>
             <div class="figure-folds" on:click=reveal_opened>
                 <details class="figure-more">
                     <summary>"Steps"</summary>
                     <Steps />
-                    <Show when=move || !shows_palette.get()><p><FaultAnswer /></p></Show>
+                    <Only when=move || !shows_palette.get()><p><FaultAnswer /></p></Only>
                 </details>
                 <details id="all-events" class="figure-more">
                     <summary>"All events"</summary>

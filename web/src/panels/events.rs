@@ -12,6 +12,7 @@ use crate::state::session::Session;
 use crate::timeline::TimelineContext;
 use crate::ui::canvas::on_resize;
 use crate::ui::colours::{hue_colour, tone_class};
+use crate::ui::flow::Rows;
 use crate::ui::focus::focus_in;
 use crate::ui::format::seconds_column;
 use crate::ui::signal::Depend as _;
@@ -66,9 +67,9 @@ pub(crate) fn Events(differs: Memo<Vec<usize>>) -> impl IntoView {
                     </tr>
                 </thead>
                 <tbody>
-                    <For each=move || 0..listed.get() key=|nth| *nth let:nth>
+                    <Rows count=move || listed.get() let:nth>
                         <Row place=Memo::new(move |_| first.get() + nth) current differs />
-                    </For>
+                    </Rows>
                 </tbody>
             </table>
         </div>

@@ -9,6 +9,7 @@ use leptos::prelude::*;
 use crate::state::catalog::first_sentence;
 use crate::state::labels::{choice_label, label, plain_label};
 use crate::state::session::{Session, ValidDocument};
+use crate::ui::flow::Only;
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
 use crate::ui::typing::{TypedField, trimmed};
@@ -101,9 +102,9 @@ fn SettingField(path: String) -> impl IntoView {
     view! {
         <label class="field" hidden=move || options.read().is_none()>
             <span>{name}</span>
-            <Show when=move || listed.read().is_empty() fallback=move || view! { <ValueList path options=listed /> }>
+            <Only when=move || listed.read().is_empty() fallback=move || view! { <ValueList path options=listed /> }>
                 <ValueInput path attr:data-path=path attr:placeholder="not set" />
-            </Show>
+            </Only>
         </label>
     }
 }
@@ -127,9 +128,9 @@ fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
     view! {
         <label class="field">
             <span>{label}<small>{move || text.read().about.clone()}</small></span>
-            <Show when=move || text.read().choices.is_empty() fallback=move || view! { <ValueList path options /> }>
+            <Only when=move || text.read().choices.is_empty() fallback=move || view! { <ValueList path options /> }>
                 <ValueInput path attr:data-path=path attr:placeholder=default />
-            </Show>
+            </Only>
         </label>
     }
 }

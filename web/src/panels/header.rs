@@ -12,15 +12,13 @@ use crate::panels::side_panel::TabButton;
 use crate::panels::transport::{Reset, Speed};
 use crate::state::chapters::Chapters;
 use crate::state::tab::Tab;
-use crate::state::zoom::Zoom;
-use crate::ui::buttons::Toggle;
 use crate::ui::dialog::DialogHandle;
+use crate::ui::flow::Only;
 use crate::ui::menu::Menu;
 use crate::ui::theme::ThemeSwitch;
 
 #[component]
 pub(crate) fn Header(new: NewDialog) -> impl IntoView {
-    let zoom = Zoom::from_context();
     let place = Chapters::from_context().place;
     let learn = DialogHandle::new();
     // A narrow header has these buttons in its menu.
@@ -50,10 +48,9 @@ pub(crate) fn Header(new: NewDialog) -> impl IntoView {
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />
                     <TabButton tab=Tab::OtherFaults />
-                    <Show when=move || place.get().is_some()><TabButton tab=Tab::Tune /></Show>
+                    <Only when=move || place.get().is_some()><TabButton tab=Tab::Tune /></Only>
                     <TabButton tab=Tab::Charts />
                     <TabButton tab=Tab::Legend />
-                    <Toggle id="messages" label="Messages as lines" is_on=zoom.messages />
                     <ThemeSwitch />
                     <Speed />
                 </Menu>

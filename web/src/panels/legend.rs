@@ -8,7 +8,7 @@ use crate::ui::terms::TERMS;
 type Shape = &'static [(&'static str, &'static str)];
 
 #[rustfmt::skip]
-const SHAPES: [(Shape, &str); 26] = [
+const SHAPES: [(Shape, &str); 27] = [
     (&[("ink", "M9 8a7 7 0 1 0 14 0a7 7 0 1 0-14 0"), ("on", "M14 6l2-2v8")],
         "a step of the explanation; Why has its sentence"),
     (&[("wash", "M0 2h30v12h-30z"), ("ink", "M27.5 3h4v10h-4z"), ("line", "M9 10v4M18 10v4")],
@@ -16,7 +16,9 @@ const SHAPES: [(Shape, &str); 26] = [
     (&[("leader", "M0 3h12v10h-12z"), ("bad", "M12 3h9v10h-9z"), ("follower", "M21 3h11v10h-11z")],
         "role of a server: leader or primary; replaced, but it has not stepped down; follower or replica"),
     (&[("line", "M1 2l8 8M17 2l9 9"), ("own", "M13 14l-8-2 6-6z"), ("cross", "M23 8l7 7M30 8l-7 7")],
-        "the copy of a lock reaches another server, or is lost"),
+        "a message arrives, or is lost. Zoom in for all of them: answers are dashed, and heartbeats thin. A click opens Now"),
+    (&[("own", "M0 3h9v10h-9z"), ("line", "M11.5 8a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0-9 0M14 8l1.5 2 2.5-4M23.5 3.5h8v9h-8z")],
+        "a server stores a log entry; the leader commits it; an entry that is never committed"),
     (&[("election", "M0 14h20V4zM26.2 15V7H23l4-6 4 6h-3.2v8z")],
         "a follower gets no heartbeat, and its timer runs out; the vote that gives it a majority"),
     (&[("own", "M0 2h32v12h-32z")],

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::state::library::Item;
 use crate::state::session::Session;
 use crate::ui::download::{blob, file_name, save};
+use crate::ui::flow::Only;
 use crate::ui::typing::Typing;
 
 /// Downloads a scenario, and its draft if it has one. An unreadable one is downloaded as it is stored.
@@ -56,12 +57,12 @@ pub(crate) fn SaveFailure() -> impl IntoView {
     });
     let download_all = move |_| library.unsaved().iter().for_each(|item| download(item));
     view! {
-        <Show when=move || ids.read().iter().any(|id| !dismissed.read().contains(id))>
+        <Only when=move || ids.read().iter().any(|id| !dismissed.read().contains(id))>
             <p id="unsaved" class="refusal" role="alert">
                 <span>"Your changes are not saved: the browser's storage is full or blocked."</span>
                 <button type="button" class="chip" data-do="download" on:click=download_all>"Download"</button>
                 <button type="button" class="chip" on:click=move |_| dismissed.set(ids.get())>"Dismiss"</button>
             </p>
-        </Show>
+        </Only>
     }
 }

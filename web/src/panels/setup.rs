@@ -10,6 +10,7 @@ use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, words};
 use crate::panels::fixes::WhatIfButton;
 use crate::state::labels::owner_label;
 use crate::state::session::{Session, ValidDocument};
+use crate::ui::flow::{Only, Rows};
 use crate::ui::format::normalize_duration;
 use crate::ui::signal::Depend as _;
 
@@ -126,9 +127,9 @@ pub(super) fn Setup() -> impl IntoView {
         <p class="hint">"Empty fields use the default. The tab Why has the workers' program and what their client does."</p>
         <div class="forms">
             // By position, so that a field keeps the focus when it renames its section.
-            <For each=move || 0..all.read().len() key=|nth| *nth let:nth>
+            <Rows count=move || all.read().len() let:nth>
                 <Form apart section=Memo::new(move |_| all.read().get(nth).cloned().unwrap_or_default()) />
-            </For>
+            </Rows>
         </div>
     }
 }
@@ -159,23 +160,23 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
     view! {
         <fieldset class="form" data-section=move || table.read().to_string()>
             <legend>{move || section.read().title.clone()}</legend>
-            <Show when=move || kinds.read().is_some()>
+            <Only when=move || kinds.read().is_some()>
                 <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| String::from(table.read().join("kind"))) options /></label>
                 <p class="hint about-kind">{move || kinds.get().map(|(_, about)| about)}</p>
-            </Show>
-            <Show when=move || table.read().owner() == Owner::Lock><Servers /></Show>
-            <Show when=move || table.read().owner() == Owner::Worker><Count section /></Show>
+            </Only>
+            <Only when=move || table.read().owner() == Owner::Lock><Servers /></Only>
+            <Only when=move || table.read().owner() == Owner::Worker><Count section /></Only>
             <Job table />
             <Fields table keys=Signal::derive(move || keys.get().0) />
             <details class="more" on:toggle=move |_| shows_more.set(true)>
                 <summary>"More settings"</summary>
-                <Show when=move || shows_more.get()>
+                <Only when=move || shows_more.get()>
                     <div class="chips">
                         {move || section.get().copies.into_iter().map(own_card).collect_view()}
                         {move || member().map(|member| member.name().to_owned()).map(|name| view! { <EditButton label=format!("Remove {name}") edit=remove attr:data-remove=name /> })}
                     </div>
                     <Fields table keys=Signal::derive(move || keys.get().1) />
-                </Show>
+                </Only>
             </details>
         </fieldset>
     }
@@ -222,14 +223,14 @@ fn Job(table: Memo<Path>) -> impl IntoView {
         }
     };
     view! {
-        <Show when=move || !value.read().is_empty()>
+        <Only when=move || !value.read().is_empty()>
             <div class="form-fields">
                 <label class="field">
                     <span>"job"<small>"Time that the work under one lock takes."</small></span>
                     <TextInput value apply normalize=normalize_duration attr:data-job=worker />
                 </label>
             </div>
-        </Show>
+        </Only>
     }
 }
 

@@ -24,6 +24,7 @@ use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
+use crate::ui::flow::Only;
 use crate::ui::focus::focus;
 use crate::ui::screen::Screen;
 use crate::ui::scroll::{Edge, reveal_opened, scroll_to};
@@ -45,7 +46,9 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
     open_now_during_failovers(tabs);
     let session = Session::from_context();
     let content = move || match open.get() {
-        Tab::Now => view! { <Now shows_details=tabs.shows_details /> }.into_any(),
+        Tab::Now => {
+            view! { <Now shows_details=tabs.shows_details heartbeats=tabs.shows_heartbeats /> }.into_any()
+        }
         Tab::Why => view! { <Why /> }.into_any(),
         Tab::Events => {
             session.needs_playhead();
@@ -77,13 +80,13 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
             <div id=move || open.get().id() class="side-content" role="tabpanel" tabindex=tab_index
                 aria-labelledby=move || format!("tab-{}", open.get().id()) prop:scrollTop=move || open.with(|_| 0) on:click=reveal_opened>
                 {content}
-                <Show when=move || was_tune.get()>
+                <Only when=move || was_tune.get()>
                     <div hidden=move || !is_tune.get()>
                         <Tune is_open=is_tune />
                         <Curves is_open=is_tune />
                         <HowOften />
                     </div>
-                </Show>
+                </Only>
             </div>
         </aside>
     }

@@ -2,12 +2,16 @@
 //! picture, and the reverse.
 
 use document::text::rounded_length;
+use leptos::html;
 use leptos::prelude::*;
-use scenario::Move;
+use scenario::{Move, system};
+use timeline::View;
 
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
+use crate::ui::flow::Rows;
+use crate::ui::focus::focus;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::unbroken::unbroken;
 
@@ -33,10 +37,11 @@ pub(crate) fn Steps() -> impl IntoView {
             .pop()
             .filter(|last| Some(last) != run.focus.availability.as_ref())
     });
+    let selected = RwSignal::new(None);
     view! {
         <WaitList />
         <ol id="steps" class="steps" aria-label="What happened">
-            <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>
+            <Rows count=move || count.get() let:index><Step index selected /></Rows>
         </ol>
         <p id="run-details" class:ahead=is_playing hidden=move || trouble.read().is_none()>{move || trouble.get().map(|text| unbroken(&text))}</p>
         <p id="run-change" class="visually-hidden">{change}</p>
@@ -61,26 +66,42 @@ fn WaitList() -> impl IntoView {
 }
 
 #[component]
-fn Step(index: usize) -> impl IntoView {
+fn Step(index: usize, selected: RwSignal<Option<usize>>) -> impl IntoView {
     let (session, zoom) = (Session::from_context(), Zoom::from_context());
     let text = Memo::new(move |_| session.rested_run().focus.steps.get(index).map(|step| step.text.clone()));
     let point = move |is_on: bool| session.pointed_step.set_if_changed(is_on.then_some(index));
     let go = move |_| {
         if let Some(at) = session.run.with_untracked(|run| run.focus.steps.get(index).map(|step| step.at)) {
             session.seek(at);
+            selected.set(Some(index));
             zoom.show(at);
         }
+    };
+    // The offer is for the selected step while the playhead is there, until the view is about as narrow as its messages need.
+    let exchange = Memo::new(move |_| {
+        let (run, at) = (session.run.get(), session.playhead.get());
+        let step =
+            run.focus.steps.get(index).filter(|step| step.at == at && selected.get() == Some(index))?;
+        let (from, to) = system::exchange(&run, step)?;
+        let view = View { from, to };
+        (2 * view.span() <= zoom.frame.read().view.span()).then_some(view)
+    });
+    let row = NodeRef::<html::Button>::new();
+    let zoom_in = move |_| {
+        exchange.get_untracked().into_iter().for_each(|view| zoom.show_servers_in(view));
+        focus(row.get_untracked().map(Into::into));
     };
     let reached = Playback::from_context().reached;
     let is_ahead = move || reached.get().is_some_and(|reached| index >= reached);
     let is_current = move || session.pointed_step.get() == Some(index) || reached.get() == Some(index + 1);
     view! {
         <li class:current=is_current class:ahead=is_ahead>
-            <button type="button" class="row-button" on:click=go
+            <button type="button" class="row-button" node_ref=row on:click=go
                 on:pointerenter=move |_| point(true) on:pointerleave=move |_| point(false)
                 on:focus=move |_| point(true) on:blur=move |_| point(false)>
                 <b>{index + 1}</b>" "<span>{move || text.get().map(|text| unbroken(&text))}</span>
             </button>
+            <button type="button" class="link" hidden=move || exchange.read().is_none() on:click=zoom_in>"Zoom to its messages"</button>
         </li>
     }
 }

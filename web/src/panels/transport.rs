@@ -6,6 +6,7 @@ use crate::state::playback::{Playback, SPEEDS};
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::buttons::{IconButton, Toggle};
+use crate::ui::flow::Only;
 use crate::ui::options::Options;
 
 // SVG paths of the icons, 20 × 20 pixels.
@@ -58,7 +59,7 @@ pub(crate) fn ViewButtons() -> impl IntoView {
     view! {
         <div class="view" role="group" aria-label="View">
             <span class="zoomed" class:idle=fits>
-                <Show when=move || zoom.is_zoomed_in()><Toggle id="follow" label="Follow" is_on=zoom.follows /></Show>
+                <Only when=move || zoom.is_zoomed_in()><Toggle id="follow" label="Follow" is_on=zoom.follows /></Only>
                 <button id="whole" class="chip" type="button" title="Fit the timeline to the steps" on:click=move |_| session.fit()>"Fit"</button>
             </span>
             <IconButton id="farther" label="Zoom out" icon=FARTHER is_idle=is_whole on_press=move || zoom.step(false) />

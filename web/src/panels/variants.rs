@@ -6,6 +6,7 @@ use scenario::Chapter;
 
 use crate::state::chapters::Chapters;
 use crate::state::session::Session;
+use crate::ui::flow::Rows;
 
 #[component]
 pub(super) fn Variants() -> impl IntoView {
@@ -35,7 +36,7 @@ pub(super) fn Variants() -> impl IntoView {
     view! {
         <details id="variants" class="more" open=move || chapters.place.get().is_none() hidden=move || variants.read().len() < 2>
             <summary>"Variants"</summary>
-            <div class="chips"><For each=move || 0..variants.read().len() key=|index| *index children=chip /></div>
+            <div class="chips"><Rows count=move || variants.read().len() children=chip /></div>
         </details>
         <p class="takeaway">{conclusion}</p>
     }

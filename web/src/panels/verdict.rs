@@ -12,6 +12,7 @@ use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
+use crate::ui::flow::Only;
 use crate::ui::signal::mirrored;
 use crate::ui::terms::WithTerms;
 use crate::ui::unbroken::unbroken;
@@ -143,7 +144,7 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     let is_guiding = Chapters::from_context().is_guiding;
     let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
     view! {
-        <Show when=move || !is_guiding.get()><FixButton /></Show>
+        <Only when=move || !is_guiding.get()><FixButton /></Only>
         <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
     }
 }

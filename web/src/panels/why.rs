@@ -16,6 +16,7 @@ use crate::state::conclusion::Conclusion;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
 use crate::ui::colours::tone_class;
+use crate::ui::flow::Only;
 use crate::ui::format::seconds_column;
 use crate::ui::in_place::{Editable, EditableText};
 
@@ -31,11 +32,11 @@ pub(super) fn Why() -> impl IntoView {
             <About />
             <button id="why-more" type="button" class="chip" aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"Full verdict, and what if?"</button>
-            " "<Show when=move || is_guiding.get()><FixButton /></Show>
-            <Show when=move || is_open.get()>
+            " "<Only when=move || is_guiding.get()><FixButton /></Only>
+            <Only when=move || is_open.get()>
                 <Chains />
                 <div class="panel-head"><WhatIfButton /><CompareWith /></div>
-            </Show>
+            </Only>
         </div>
     }
 }

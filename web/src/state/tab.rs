@@ -74,6 +74,8 @@ pub(crate) struct OpenTab {
     pub(crate) tab: RwSignal<Tab>,
     /// True if "Now" shows the state of every process.
     pub(crate) shows_details: RwSignal<bool>,
+    /// True if "Now" has the heartbeats among its messages.
+    pub(crate) shows_heartbeats: RwSignal<bool>,
     /// True if "Why" shows more than the steps.
     pub(crate) shows_chains: RwSignal<bool>,
     /// True if a link has asked for Curves, which Tune otherwise folds.
@@ -94,6 +96,7 @@ impl OpenTab {
             tab: RwSignal::new(Tab::Why),
             shows_chains: RwSignal::new(false),
             shows_details: RwSignal::new(false),
+            shows_heartbeats: RwSignal::new(false),
             shows_curves: RwSignal::new(false),
             shows_locks: RwSignal::new(false),
             goal: RwSignal::new(None),
@@ -110,6 +113,12 @@ impl OpenTab {
     pub(crate) fn show(self, tab: Tab) {
         self.tab.set(tab);
         self.requested.notify();
+    }
+
+    /// Opens "Now" for a message, which may be a heartbeat.
+    pub(crate) fn show_now(self, is_heartbeat: bool) {
+        self.shows_heartbeats.set(is_heartbeat);
+        self.show(Tab::Now);
     }
 
     /// Opens a tab, or leaves it if it is open.

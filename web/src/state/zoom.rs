@@ -30,8 +30,6 @@ pub(crate) struct Zoom {
     pub(crate) frame: Memo<Frame>,
     /// Keep the playhead in view.
     pub(crate) follows: RwSignal<bool>,
-    /// Draw messages as lines.
-    pub(crate) messages: RwSignal<bool>,
 }
 
 impl Zoom {
@@ -72,18 +70,9 @@ impl Zoom {
             }
             folded(frame, &run, shows_servers.get(), shows_others.get())
         });
-        let (follows, messages) = (RwSignal::new(true), RwSignal::new(false));
-        let zoom = Self {
-            session,
-            lesson_focus,
-            fitted,
-            choices,
-            shows_servers,
-            shows_others,
-            frame,
-            follows,
-            messages,
-        };
+        let follows = RwSignal::new(true);
+        let zoom =
+            Self { session, lesson_focus, fitted, choices, shows_servers, shows_others, frame, follows };
         // The view of a link wins over its playhead and its selected fault.
         let keeps_view = move |last: Option<u32>| {
             last != Some(session.openings.get()) && session.view.read_untracked().is_some()
@@ -176,6 +165,12 @@ impl Zoom {
         if self.session.view.read_untracked().is_some() || !self.has_in_view(at) {
             self.change(|view, horizon| view.scrolled_to(horizon, at));
         }
+    }
+
+    /// Shows a range of time with the lanes of the servers.
+    pub(crate) fn show_servers_in(self, view: View) {
+        self.shows_servers.set(Some(true));
+        self.session.view.set(Some(view.within(self.horizon())));
     }
 
     /// Shows an event that the picture leaves out: outside the view, or else in a folded lane.

@@ -2,7 +2,6 @@
 
 use std::cell::RefCell;
 
-use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::Topology;
 use timeline::paint::{self, Accent, Curtain};
@@ -13,7 +12,6 @@ use super::{TimelineContext, pinned_store};
 use crate::state::fault_info::fault_named;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
-use crate::state::zoom::Zoom;
 use crate::ui::canvas::paint_on_change;
 use crate::ui::canvas_pen::CanvasPen;
 use crate::ui::format::fixed_seconds;
@@ -32,7 +30,7 @@ struct Highlights {
     differs: Vec<usize>,
     /// Possible causes and effects of the selected event.
     cone: Option<Shared<CausalCone>>,
-    /// Messages to draw as lines.
+    /// Messages that are on their way during a playback.
     messages: Option<Shared<Vec<MessageArrow>>>,
     curtain: Option<Curtain>,
     flight: Option<(FlightPath, Flight)>,
@@ -71,18 +69,16 @@ pub(super) fn Picture() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let palette = Palette::current();
-    let zoom = Zoom::from_context();
     let playback = Playback::from_context();
     let playing = Memo::new(move |_| playback.is_at_speed());
+    // A picture with its own arrows reveals them as the curtain moves.
     let all_messages = Memo::new(move |_| {
-        (zoom.messages.get() || playing.get()).then(|| {
-            ctx.layout.with(|layout| ctx.run.with(|run| Shared::new(timeline::messages(run, layout))))
-        })
+        let needs_lines = playing.get() && !ctx.layout.read().shows_messages();
+        needs_lines.then(|| Shared::new(timeline::messages(&ctx.run.read(), &ctx.layout.read())))
     });
-    let x_of = move |at: SimTime| ctx.layout.with(|layout| layout.scale.x_within(at));
     let messages = Memo::new(move |_| {
         let all = all_messages.get()?;
-        Some(if playing.get() { Shared::new(timeline::in_flight(&all, x_of(session.at()))) } else { all })
+        Some(Shared::new(timeline::in_flight(&all, ctx.layout.read().scale.x_within(session.at()))))
     });
     let curtain = move || {
         // After the last step, the curtain would hide the store's decision.

@@ -7,6 +7,7 @@ use editor::{Grip, Input, Lane, Move};
 use kernel::FaultId;
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::prelude::*;
+use scenario::system::Message;
 use timeline::{BlockPart, FaultDrag, Hit, Point, SkewDrag, tolerance};
 
 use super::drag_edits::{Drag, DragTarget, SnapsTo};
@@ -14,6 +15,7 @@ use super::touches::Touches;
 use super::{Hover, TimelineContext};
 use crate::state::outcomes::Outcomes;
 use crate::state::session::Session;
+use crate::state::tab::OpenTab;
 use crate::state::zoom::Zoom;
 use crate::ui::pointer::position;
 use crate::ui::signal::SetIfChanged as _;
@@ -24,11 +26,17 @@ enum Press {
     /// None: the page may scroll.
     None,
     /// They become moves of the editor, which holds a fault or a duration.
-    Drag(Drag),
+    Drag(Box<Drag>),
     /// Moves the playhead.
     Scrub,
     /// Becomes a tap if the pointer is released at the same place.
     Tap { at: Point },
+}
+
+impl Press {
+    fn drag(drag: Drag) -> Self {
+        Self::Drag(Box::new(drag))
+    }
 }
 
 /// Maximum movement of a tap, in pixels.
@@ -41,6 +49,8 @@ pub(super) struct PointerHandler {
     outcomes: Outcomes,
     ctx: TimelineContext,
     zoom: Zoom,
+    /// `None` in a figure.
+    tabs: Option<OpenTab>,
     press: Rc<RefCell<Press>>,
     touches: Rc<RefCell<Touches>>,
 }
@@ -50,9 +60,9 @@ pub(super) const HANDLERS: [fn(&PointerHandler, &PointerEvent); 4] =
     [PointerHandler::down, PointerHandler::moved, PointerHandler::up, PointerHandler::cancel];
 
 impl PointerHandler {
-    pub(super) fn new(session: Session, ctx: TimelineContext, zoom: Zoom) -> Self {
+    pub(super) fn new(session: Session, ctx: TimelineContext, zoom: Zoom, tabs: Option<OpenTab>) -> Self {
         let press = Rc::new(RefCell::new(Press::None));
-        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, press, touches: Rc::default() }
+        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, tabs, press, touches: Rc::default() }
     }
 
     /// Escape, an undo or another gesture can end a drag before the release.
@@ -88,9 +98,10 @@ impl PointerHandler {
         let press = match self.hit(at, event) {
             _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, from),
             _ if let Some(skew) = self.offset_at(at, event) => {
-                Press::Drag(Drag { skew: Some(skew), ..Drag::new(DragTarget::Offset, from, scale) })
+                Press::drag(Drag { skew: Some(skew), ..Drag::new(DragTarget::Offset, from, scale) })
             }
             Some(Hit::Fault(fault, part)) => self.take(fault, part, from),
+            _ if self.message_at(at, event).is_some() => Press::Tap { at },
             Some(Hit::Axis | Hit::Playhead) => Press::Scrub,
             Some(Hit::Mark(_) | Hit::Lane(_) | Hit::TimingHandle(_)) if coarse => Press::Tap { at },
             Some(Hit::Mark(mark)) => {
@@ -120,10 +131,10 @@ impl PointerHandler {
         self.press.replace(match press {
             Press::Drag(drag) => {
                 self.session.begin(Grip::Pointer, None);
-                Press::Drag(Drag {
+                Press::drag(Drag {
                     is_touch: coarse,
                     lane: Lane::at(&self.ctx.layout.get_untracked(), at),
-                    ..drag
+                    ..*drag
                 })
             }
             press => press,
@@ -138,7 +149,7 @@ impl PointerHandler {
 
     /// Keeps the focus on the slider of a dragged duration: a click would remove it.
     pub(super) fn keep_focus(&self, event: &MouseEvent) {
-        if let Press::Drag(Drag { what: DragTarget::Lease(_), .. }) = self.press() {
+        if matches!(self.press(), Press::Drag(drag) if matches!(drag.what, DragTarget::Lease(_))) {
             event.prevent_default();
         }
     }
@@ -149,7 +160,7 @@ impl PointerHandler {
             return;
         }
         match self.press() {
-            Press::Drag(drag) => self.drag(drag, at, event),
+            Press::Drag(drag) => self.drag(*drag, at, event),
             Press::Scrub => self.scrub(at.x),
             Press::Tap { .. } => {}
             Press::None => self.hover(at, event),
@@ -169,7 +180,7 @@ impl PointerHandler {
         if self.session.comparison.read_untracked().is_some() {
             self.session.send(Input::Rest);
         }
-        self.press.replace(Press::Drag(Drag { latest, ..drag }));
+        self.press.replace(Press::drag(Drag { latest, ..drag }));
     }
 
     fn up(&self, event: &PointerEvent) {
@@ -178,6 +189,7 @@ impl PointerHandler {
             && (now.x - at.x).hypot(now.y - at.y) <= TAP
         {
             match self.hit(now, event) {
+                _ if let Some(message) = self.message_at(at, event) => self.open_message(message),
                 Some(Hit::Mark(mark)) => self.seek_mark(mark),
                 Some(Hit::Lane(_) | Hit::TimingHandle(_)) => self.scrub(now.x),
                 None if self.is_on_lock_lane(now) => self.scrub(now.x),
@@ -222,6 +234,24 @@ impl PointerHandler {
         })
     }
 
+    /// Returns the message whose arrow is at the pointer, unless something there can be dragged or selected.
+    fn message_at(&self, at: Point, event: &PointerEvent) -> Option<Message> {
+        let is_free = matches!(self.hit(at, event), None | Some(Hit::Lane(_) | Hit::Playhead));
+        if !is_free || !self.shows_document() {
+            return None;
+        }
+        Some(self.ctx.layout.read_untracked().arrow_at(at, reach(event))?.message)
+    }
+
+    /// Moves the playhead to a message, and opens "Now".
+    fn open_message(&self, message: Message) {
+        let run = self.ctx.run.get_untracked();
+        self.session.seek(message.instant(&run));
+        if let Some(tabs) = self.tabs {
+            tabs.show_now(message.is_heartbeat(&run));
+        }
+    }
+
     /// Starts the drag of a clock's offset, if its handle is at the pointer.
     fn offset_at(&self, at: Point, event: &PointerEvent) -> Option<SkewDrag> {
         if !self.shows_document() {
@@ -246,14 +276,14 @@ impl PointerHandler {
         self.session.select_fault(Some(fault_drag.fault.clone()));
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
         let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));
-        Press::Drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
+        Press::drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
     }
 
     fn timing_drag(&self, handle: usize, from: Point) -> Press {
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let timing_drag = self.ctx.timing_drag_of(handle);
         self.ctx.choose(handle);
-        timing_drag.map_or(Press::Scrub, |drag| Press::Drag(Drag::new(DragTarget::Lease(drag), from, scale)))
+        timing_drag.map_or(Press::Scrub, |drag| Press::drag(Drag::new(DragTarget::Lease(drag), from, scale)))
     }
 
     /// After a tap on a deadline or a stop time, shows a handle to drag it. Without a handle a
@@ -285,6 +315,9 @@ impl PointerHandler {
             return;
         }
         let hover = match self.hit(at, event) {
+            _ if self.message_at(at, event).is_some() => {
+                Hover { point: Some(at), cursor: "pointer", ..Hover::default() }
+            }
             Some(Hit::Fault(fault, part)) => Hover {
                 fault: self.id_of(fault),
                 cursor: match part {

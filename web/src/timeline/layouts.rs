@@ -4,7 +4,7 @@
 use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::{Focus, Group, Run};
-use timeline::{Captions, Detail, Frame, Geometry, Layout, Options, Scene, layout_in};
+use timeline::{Captions, Detail, Frame, Geometry, Layout, Options, Scene, layout_of_run_in};
 
 use super::glide::Glide;
 use crate::state::compare::Compare;
@@ -62,7 +62,7 @@ impl Scenes {
     fn geometry_at_rest(self, run: &Run, options: Options, zoom: Zoom) -> Shared<Geometry> {
         let options = Options { view: Some(self.frame.read().view), ..options };
         let selected = self.session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
-        let of = |options: &Options| self.with(run, |scene| Geometry::of(&scene, options, selected));
+        let of = |options: &Options| self.with(run, |scene| Geometry::of_run(run, &scene, options, selected));
         let geometry = of(&options);
         // Lanes for which there is no room are folded. The user's wish to see them wins.
         if run.topology.members.iter().any(|member| geometry.folds(member) && zoom.has_unfolded(member.group))
@@ -132,9 +132,9 @@ impl Layouts {
     pub(super) fn of(self, run: &Run, until: Option<SimTime>) -> Shared<Layout> {
         let (session, geometry) = (self.scenes.session, self.geometry.get());
         let until = session.hidden_after.get().into_iter().chain(until).min();
-        let mut layout = self
-            .scenes
-            .with(run, |scene| measure("layout", || layout_in(&geometry, &Scene { until, ..scene })));
+        let mut layout = self.scenes.with(run, |scene| {
+            measure("layout", || layout_of_run_in(&geometry, run, &Scene { until, ..scene }))
+        });
         // The list of the steps does not follow each move, so their numbers would point to other sentences.
         if session.is_dragging() {
             layout.steps.clear();

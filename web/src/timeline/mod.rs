@@ -214,7 +214,7 @@ struct Hover {
     handle: Option<usize>,
     /// Lane and instant, if the pointer is over an empty part of a lane.
     at: Option<(usize, SimTime)>,
-    /// Position, if the pointer is over nothing that it can drag or click.
+    /// Position, if the pointer is over a message, or over nothing that it can drag or click.
     point: Option<Point>,
     /// CSS cursor.
     cursor: &'static str,
@@ -227,14 +227,15 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
     let (root, layout) = (ctx.root, ctx.layout);
-    let pointer_handler = drag::PointerHandler::new(session, ctx, zoom);
+    let tabs = use_context::<OpenTab>();
+    let pointer_handler = drag::PointerHandler::new(session, ctx, zoom, tabs);
     let [down, moved, up, cancel] = drag::HANDLERS.map(|handle| {
         let pointer_handler = pointer_handler.clone();
         move |event: PointerEvent| handle(&pointer_handler, &event)
     });
     let keep_focus = move |event: MouseEvent| pointer_handler.keep_focus(&event);
     let wheel = move |event: WheelEvent| touches::wheel(ctx, zoom, &event);
-    let is_on_page = use_context::<OpenTab>().is_some();
+    let is_on_page = tabs.is_some();
     let height = move || px(layout.with(|layout| layout.height));
     let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
     let receipts =

@@ -2,7 +2,7 @@
 
 use kernel::SimTime;
 use leptos::prelude::*;
-use timeline::{Point, Scene, TimingDrag};
+use timeline::{Point, Scene, TimingDrag, tolerance};
 
 use super::{Hover, TimelineContext};
 use crate::state::fault_info::FaultInfo;
@@ -64,7 +64,9 @@ impl TimelineContext {
         if let Some(point) = point {
             let run = self.run.read();
             let scene = Scene { until: hidden_after, ..Scene::of(&run) };
-            let (said, bar) = timeline::bar_tip(&scene, &self.layout.read(), point)?;
+            let layout = self.layout.read();
+            let of_protocol = timeline::protocol_tip(&run, &layout, point, tolerance::FINE);
+            let (said, bar) = of_protocol.or_else(|| timeline::bar_tip(&scene, &layout, point))?;
             return Some((said, Point { x: bar.centre().x, y: bar.y }, false));
         }
         self.layout.with(|layout| {

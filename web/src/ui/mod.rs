@@ -6,6 +6,7 @@ pub(crate) mod canvas_pen;
 pub(crate) mod colours;
 pub(crate) mod dialog;
 pub(crate) mod download;
+pub(crate) mod flow;
 pub(crate) mod focus;
 pub(crate) mod format;
 pub(crate) mod in_place;

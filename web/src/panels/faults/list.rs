@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use crate::panels::field::{Fields, deserves_field};
 use crate::state::fault_info::FaultInfo;
 use crate::state::session::Session;
+use crate::ui::flow::Rows;
 
 /// Returns a fault of the document.
 pub(super) fn fault_of(session: Session, id: Memo<String>) -> Memo<Option<Fault>> {
@@ -36,9 +37,9 @@ pub(crate) fn FaultList() -> impl IntoView {
         <section id="faults" hidden=move || ids.read().is_empty()>
             <h2>"Faults"</h2>
             // By position, so that a field keeps the focus when it renames its fault.
-            <For each=move || 0..ids.read().len() key=|nth| *nth let:nth>
+            <Rows count=move || ids.read().len() let:nth>
                 <Row id=Memo::new(move |_| ids.read().get(nth).cloned().unwrap_or_default()) />
-            </For>
+            </Rows>
         </section>
     }
 }

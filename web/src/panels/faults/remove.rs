@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::state::session::Session;
 use crate::timeline::TimelineContext;
 use crate::ui::buttons::IconButton;
+use crate::ui::flow::Only;
 use crate::ui::screen::Screen;
 
 const TITLE: &str = "Remove the selected fault";
@@ -38,8 +39,8 @@ pub(crate) fn RemoveInToolbar() -> impl IntoView {
     let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
     let is_phone = Screen::from_context().is_phone;
     view! {
-        <Show when=move || is_phone.get() && selected(session).is_some()>
+        <Only when=move || is_phone.get() && selected(session).is_some()>
             <IconButton id="remove-fault" label=TITLE icon=BIN on_press=move || remove(session, ctx) />
-        </Show>
+        </Only>
     }
 }

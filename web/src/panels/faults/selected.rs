@@ -16,6 +16,7 @@ use crate::state::fault_info::{FaultInfo, fault_named};
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
+use crate::ui::flow::Only;
 use crate::ui::format::normalize_duration;
 use crate::ui::screen::Screen;
 use crate::ui::unbroken::unbroken;
@@ -29,7 +30,7 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     let is_selected = Memo::new(move |_| fault.read().is_some());
     view! {
         <div id="selected">
-            <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
+            <Only when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Only>
             <p class="selected-links"><FaultAnswer />" "<span id="skew-note" role="status"><Offer /></span><FailoverLink /></p>
         </div>
     }
@@ -97,7 +98,7 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
             <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
-            <Show when=move || !is_phone.get()><RemoveButton /></Show>
+            <Only when=move || !is_phone.get()><RemoveButton /></Only>
         </div>
     }
 }

@@ -16,6 +16,7 @@ use crate::state::fixes::{FixFinder, other_changes};
 use crate::state::search::OtherChange;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
+use crate::ui::flow::Only;
 use crate::ui::shared::Shared;
 
 /// Opens the list without a search for remedies.
@@ -47,8 +48,8 @@ pub(super) fn Fixes() -> impl IntoView {
             </button>
         </div>
         <p id="fixes-said">{move || found.read().summary.clone()}</p>
-        <Show when=move || has_table.get()><Table found /></Show>
-        <Show when=move || !has_remedies.get()><OtherChanges /></Show>
+        <Only when=move || has_table.get()><Table found /></Only>
+        <Only when=move || !has_remedies.get()><OtherChanges /></Only>
         <p id="fixes-caveats" class="hint">{move || found.read().notes.clone()}</p>
         <AssumptionList />
     }

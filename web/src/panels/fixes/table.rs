@@ -8,6 +8,7 @@ use super::ChangeButtons;
 use crate::panels::code::SettingsText;
 use crate::state::fixes::{FixFinder, Place};
 use crate::state::search::{CodeSample, Remedies, Remedy, RemedyCell};
+use crate::ui::flow::{Only, Rows};
 use crate::ui::focus::focus;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -86,7 +87,7 @@ pub(super) fn Table(found: Memo<Shared<Remedies>>) -> impl IntoView {
                 <th role="columnheader" class="visually-hidden">"Remedy"</th>
                 <For each=move || columns.get() key=|column| *column let:column><th role="columnheader">{title(column)}</th></For>
             </tr></thead>
-            <For each=move || 0..found.read().rows.len() key=|row| *row let:row><Row grid row /></For>
+            <Rows count=move || found.read().rows.len() let:row><Row grid row /></Rows>
         </table>
         <p id="remedies-legend" class="hint">
             {move || found.read().legend.iter().map(|entry| view! { <span>{entry.clone()}</span>" " }).collect_view()}
@@ -127,9 +128,9 @@ fn Row(grid: Grid, row: usize) -> impl IntoView {
                 </th>
                 <For each=move || columns.get() key=|column| *column let:column><Cell grid place=Place { row, column } /></For>
             </tr>
-            <Show when=move || is_open.get()>
+            <Only when=move || is_open.get()>
                 <tr role="row" class="open"><td role="gridcell" aria-colspan=span class="wide remedy-details"><Details remedy /></td></tr>
-            </Show>
+            </Only>
         </tbody>
     }
 }

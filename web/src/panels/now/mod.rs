@@ -13,6 +13,7 @@ use crate::state::session::Session;
 use crate::ui::buttons::IconButton;
 use crate::ui::canvas::{cleared_context, paint_on_change, width_of};
 use crate::ui::canvas_pen::CanvasPen;
+use crate::ui::flow::Only;
 use crate::ui::format::px;
 use crate::ui::measure::measure;
 use crate::ui::palette::{self, Palette};
@@ -22,11 +23,13 @@ use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::prefers_reduced_motion;
 
 #[component]
-pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
+pub(crate) fn Now(
+    shows_details: RwSignal<bool>,
+    #[prop(optional)] heartbeats: RwSignal<bool>,
+) -> impl IntoView {
     let session = Session::from_context();
     session.needs_playhead();
     let playback = Playback::from_context();
-    let heartbeats = RwSignal::new(false);
     let at = Memo::new(move |_| {
         let at = session.at();
         if !(playback.playing.get() && prefers_reduced_motion()) {
@@ -60,14 +63,14 @@ pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
         <details id="state" class="more" prop:open=shows_details
             on:toggle=move |event| shows_details.set_if_changed(event_target::<web_sys::HtmlDetailsElement>(&event).open())>
             <summary>"Details and heartbeats"</summary>
-            <Show when=move || shows_details.get()>
+            <Only when=move || shows_details.get()>
                 <label class="check">
                     <input id="heartbeats" type="checkbox" prop:checked=heartbeats
                         on:change=move |event| heartbeats.set(event_target_checked(&event)) />
                     "Show heartbeats"
                 </label>
                 <details::ProcessCards />
-            </Show>
+            </Only>
         </details>
     }
 }
@@ -81,7 +84,7 @@ pub(crate) fn NowInPlaceOfTimeline() -> impl IntoView {
         let system = Memo::new(move |_| Shared::new(system::view(&session.run.read(), session.at(), false)));
         view! { <div id="now-in-place" aria-hidden="true"><Picture system /></div> }
     };
-    view! { <Show when=move || playback.shows_servers.get() && !screen.is_wide.get()>{picture}</Show> }
+    view! { <Only when=move || playback.shows_servers.get() && !screen.is_wide.get()>{picture}</Only> }
 }
 
 #[component]

@@ -7,6 +7,7 @@ use crate::panels::field::SettingFields;
 use crate::panels::program::Programs;
 use crate::state::lesson::Playground;
 use crate::state::session::Session;
+use crate::ui::flow::Only;
 use crate::ui::screen::Screen;
 use crate::ui::unbroken::unbroken;
 
@@ -30,7 +31,7 @@ pub(crate) fn RepairTab() -> impl IntoView {
         })
     };
     view! {
-        <Show when=move || screen.is_wide.get()><Cards /></Show>
+        <Only when=move || screen.is_wide.get()><Cards /></Only>
         <Programs />
         <details id="playground-settings" class="more"><summary>"Other locks and stores"</summary>{settings}</details>
         {limits}
@@ -41,7 +42,7 @@ pub(crate) fn RepairTab() -> impl IntoView {
 #[component]
 pub(crate) fn CardsBelowVerdict() -> impl IntoView {
     let (playground, screen) = (Playground::from_context(), Screen::from_context());
-    view! { <Show when=move || playground.is_at_repair.get() && !screen.is_wide.get()><Cards /></Show> }
+    view! { <Only when=move || playground.is_at_repair.get() && !screen.is_wide.get()><Cards /></Only> }
 }
 
 #[component]

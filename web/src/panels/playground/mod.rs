@@ -17,6 +17,7 @@ use crate::panels::new_scenario::NewDialog;
 use crate::state::chapters::{Chapters, label_of};
 use crate::state::lesson::Playground;
 use crate::ui::dialog::DialogHandle;
+use crate::ui::flow::Only;
 use crate::ui::unbroken::unbroken;
 
 /// The bar above the verdict, while the playground is open.
@@ -74,7 +75,7 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
     };
     let hint = move || (shows_hint.get() && !is_reached.get()).then(|| unbroken(playground.goal().hint));
     view! {
-        <Show when=move || playground.is_open.get()>
+        <Only when=move || playground.is_open.get()>
             <section id="playground" class="goal-bar" aria-label="Playground">
                 <div class="goals" role="group" aria-label="Goals">
                     {PlaygroundGoal::ALL.iter().enumerate().map(goal_button).collect_view()}
@@ -87,6 +88,6 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
                 <p class="goal-hint" aria-live="polite">{hint}</p>
             </section>
             <Summary handle=summary new />
-        </Show>
+        </Only>
     }
 }

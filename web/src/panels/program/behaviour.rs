@@ -7,6 +7,7 @@ use web_sys::HtmlInputElement;
 
 use crate::panels::field::TextInput;
 use crate::state::session::Session;
+use crate::ui::flow::Only;
 use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
 use crate::ui::signal::SetIfChanged as _;
@@ -44,7 +45,7 @@ fn Row(program: Memo<Program>, has_controls: RwSignal<bool>, first: Behaviour) -
         <li data-behaviour=move || now.read().key>
             <div>
                 {move || program.read().subject_of(&now.read())}
-                <Show when=move || has_controls.get() fallback=move || move || unbroken(&now.read().text())><Controls now /></Show>
+                <Only when=move || has_controls.get() fallback=move || move || unbroken(&now.read().text())><Controls now /></Only>
             </div>
             <small class:assumed=move || now.read().source == Source::Default>{move || now.read().source.word()}</small>
         </li>

@@ -8,6 +8,7 @@ use scenario::listing::{Field, FieldKind, Line, LineEdit, NewStep};
 
 use super::Listing;
 use crate::panels::field::TextInput;
+use crate::ui::flow::{Only, Rows};
 use crate::ui::format::normalize_duration;
 
 impl Listing {
@@ -60,9 +61,9 @@ pub(super) fn LineEditor(listing: Listing, index: usize) -> impl IntoView {
     view! {
         <div class="line-editor" role="group" aria-label=format!("Line {}", index + 1)>
             <div class="form-fields">
-                <For each=move || 0..fields.read().len() key=|nth| *nth let:nth>
+                <Rows count=move || fields.read().len() let:nth>
                     <LineField listing index field=Memo::new(move |_| fields.read().get(nth).cloned()) />
-                </For>
+                </Rows>
             </div>
             <div class="chips">
                 <button type="button" class="chip" data-do="pause" hidden=has_no_time on:click=move |_| listing.pause(index)>"Pause here"</button>
@@ -72,9 +73,9 @@ pub(super) fn LineEditor(listing: Listing, index: usize) -> impl IntoView {
                 <button type="button" class="chip" data-do="add" aria-expanded=move || is_adding.get().to_string()
                     on:click=move |_| is_adding.update(|is_adding| *is_adding = !*is_adding)>"Add…"</button>
             </div>
-            <Show when=move || is_adding.get()>
+            <Only when=move || is_adding.get()>
                 <div class="chips new-steps" role="group" aria-label="Steps to add">{new_steps}</div>
-            </Show>
+            </Only>
         </div>
     }
 }

@@ -7,6 +7,7 @@ use super::Listing;
 use super::editor::LineEditor;
 use super::tags::{Tag, Tags};
 use crate::timeline::TimelineContext;
+use crate::ui::flow::Only;
 use crate::ui::focus::focus_in;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -48,11 +49,11 @@ pub(super) fn LineRow(listing: Listing, tags: Tags, index: usize) -> impl IntoVi
     };
     view! {
         <li data-line=index + 1 class:open=is_open on:keydown=close on:pointerenter=move |_| point() on:pointerleave=move |_| leave()>
-            <Show when=move || has_controls.get() fallback=move || view! { <div class="row-button" on:click=toggle>{content()}</div> }>
+            <Only when=move || has_controls.get() fallback=move || view! { <div class="row-button" on:click=toggle>{content()}</div> }>
                 <button type="button" class="row-button" aria-expanded=move || is_open.get().to_string() on:click=toggle
                     on:focus=move |_| point() on:blur=move |_| leave()>{content()}</button>
-            </Show>
-            <Show when=move || is_open.get()><LineEditor listing index /></Show>
+            </Only>
+            <Only when=move || is_open.get()><LineEditor listing index /></Only>
         </li>
     }
 }

@@ -15,6 +15,7 @@ use self::tags::Tags;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::buttons::IconButton;
+use crate::ui::flow::Rows;
 use crate::ui::focus::focus_in;
 use crate::ui::scroll::{Edge, scroll_to};
 use crate::ui::shared::Shared;
@@ -65,9 +66,9 @@ pub(super) fn Programs() -> impl IntoView {
     Effect::watch(move || invites_edits.get(), move |invites, _, _| has_controls.set(*invites), false);
     view! {
         <div id="programs">
-            <For each=move || 0..all.read().len() key=|nth| *nth let:nth>
+            <Rows count=move || all.read().len() let:nth>
                 <ProgramView has_controls is_first={nth == 0} program=Memo::new(move |_| all.read().get(nth).cloned().unwrap_or_default()) />
-            </For>
+            </Rows>
         </div>
     }
 }
@@ -98,9 +99,9 @@ fn ProgramView(program: Memo<Program>, has_controls: RwSignal<bool>, is_first: b
                 </button>
             </div>
             <ol class="listing" on:click=move |_| has_controls.set_if_changed(true)>
-                <For each=move || 0..program.read().lines.len() key=|index| *index let:index>
+                <Rows count=move || program.read().lines.len() let:index>
                     <LineRow listing tags index />
-                </For>
+                </Rows>
             </ol>
             <Client program has_controls />
         </div>

@@ -11,6 +11,7 @@ use crate::panels::field::TextInput;
 use crate::state::session::Session;
 use crate::state::tune::{Slider, Sliders, Tuner};
 use crate::timeline::TimelineContext;
+use crate::ui::flow::Rows;
 use crate::ui::format::{field_length, normalize_duration, slider_length};
 use crate::ui::terms::definition;
 
@@ -19,7 +20,7 @@ pub(super) fn SliderList(sliders: Sliders) -> impl IntoView {
     let problem = Memo::new(move |_| sliders.problem());
     view! {
         <div class="sliders">
-            <For each=move || 0..sliders.count() key=|nth| *nth let:nth><SliderRow sliders nth /></For>
+            <Rows count=move || sliders.count() let:nth><SliderRow sliders nth /></Rows>
         </div>
         <div id="settings-problem" role="status">
             <p class="problem" hidden=move || problem.read().is_none()>
