@@ -32,11 +32,24 @@ pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String
 }
 
 pub(super) fn runs_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (String, Document, String)> {
+    runs_among(&DOCUMENTS, seeds)
+}
+
+/// Returns the run of a seed that chooses one of the [`DOCUMENTS`]. With its name, a new story changes nothing.
+pub(super) fn run_on(name: &str, seed: u64) -> (String, Document, String) {
+    let named = DOCUMENTS.iter().find(|(known, _)| known == name).unwrap();
+    runs_among(std::slice::from_ref(named), [seed].into_iter()).next().unwrap()
+}
+
+fn runs_among(
+    documents: &[(String, Document)],
+    seeds: impl Iterator<Item = u64>,
+) -> impl Iterator<Item = (String, Document, String)> {
     seeds.filter_map(|seed| {
         let mut rng = Rng::new(Stream::new(seed, 27_001, 0));
         let (name, mut document) = match rng.below(4) {
             0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
-            _ => DOCUMENTS[rng.below(DOCUMENTS.len() as u64) as usize].clone(),
+            _ => documents[rng.below(documents.len() as u64) as usize].clone(),
         };
         if rng.below(2) == 0 {
             document = SafetySearch::subject(&document);

@@ -6,7 +6,7 @@ use scenario::facts::Block;
 use scenario::why::causes;
 use scenario::{Run, Simulation, Trial};
 
-use super::laws::{runs, runs_of};
+use super::laws::{run_on, runs, runs_of};
 use crate::sampling::sample;
 
 /// Returns the run, unless it is so long that the runs without each candidate could spend their budget.
@@ -79,7 +79,7 @@ fn a_fault_can_hide_the_effect_of_another() {
 /// The added fault pauses a server that is down. Without that crash, the pause would keep the lease alive.
 #[test]
 fn a_crash_can_hide_a_pause_that_would_prevent_a_stale_write() {
-    let (_, document, added) = runs_of([20_820_000_706].into_iter()).next().unwrap();
+    let (_, document, added) = run_on("zookeeper/leader-dies", 20_820_000_706);
     assert_eq!(faults_that_hide(&document.scenario().unwrap(), &added), ["n1-dies"]);
 }
 
@@ -114,7 +114,7 @@ fn prolongs_fault(with: &Run, plain: &Run) -> bool {
 /// The added fault turns off the host of a server that is down.
 #[test]
 fn a_fault_that_prolongs_an_outage_moves_its_end_in_the_explanation() {
-    let (_, document, added) = runs_of([100_103_000_761].into_iter()).next().unwrap();
+    let (_, document, added) = run_on("answers/renewal-during-election", 100_103_000_761);
     let scenario = document.scenario().unwrap();
     let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| short_run(run).unwrap());
     assert!(prolongs_fault(&with, &plain));

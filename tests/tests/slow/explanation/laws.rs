@@ -12,7 +12,7 @@ use scenario::{Availability, Data, FaultRole, Run, StepSubject, Trial, report, s
 use timeline::Frame;
 use timeline::svg::{SvgOptions, framed_svg};
 
-use super::drops::{Dropped, drops, drops_of};
+use super::drops::{Dropped, drops, drops_of, drops_on};
 use crate::sampling::sample;
 
 pub(super) fn without(scenario: &Scenario, ids: &[&str]) -> Scenario {
@@ -167,7 +167,7 @@ fn a_fault_that_keeps_another_from_its_target_can_be_a_cause() {
 
 #[test]
 fn a_duplicate_that_an_idempotency_key_absorbs_can_be_named() {
-    check_seed(20_820_001_549);
+    check_drop(drops_on("journal/unfinished", [20_820_001_549].into_iter()).next().unwrap());
 }
 
 #[test]
@@ -176,7 +176,10 @@ fn a_partition_of_a_server_from_itself_does_not_hide_failed_attempts() {
 }
 
 fn check_seed(seed: u64) {
-    let Dropped { name, run, .. } = drops_of([seed].into_iter()).next().unwrap();
+    check_drop(drops_of([seed].into_iter()).next().unwrap());
+}
+
+fn check_drop(Dropped { name, run, .. }: Dropped) {
     let mut violations = Violations::default();
     violations.add(&name, &run.explained());
     assert_eq!([violations.innocent, violations.missing, violations.refuted].concat(), [""; 0]);

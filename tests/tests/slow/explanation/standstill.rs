@@ -23,7 +23,8 @@ fn acts_while_stopped(run: &Run) -> Vec<String> {
     let (acts, mut found) = (acts(run), Vec::new());
     let picture = layout(&Scene::of(run), &Options::for_width(1_400.0));
     for drawn in picture.blocks.iter().filter(|block| block.kind.stops_processes()) {
-        let block = run.facts.blocks.iter().find(|block| block.fault == drawn.fault).unwrap();
+        // A fault that never starts is only an outline.
+        let Some(block) = run.facts.blocks.iter().find(|block| block.fault == drawn.fault) else { continue };
         // A restore also ends a crash.
         let until = drawn.until.or(run.facts.interval(block, &run.topology).until).unwrap_or(SimTime::NEVER);
         let act = acts.iter().find(|(process, at)| {

@@ -1,6 +1,6 @@
 //! Checks the events that a sentence names against the facts of a run. It shares no code with the wording.
 
-use kernel::{ProcessId, SimTime, Span};
+use kernel::{ProcessId, RecordKind, SimTime, Span};
 use scenario::Run;
 use scenario::facts::{DeadlineBy, Ending, IncidentKind};
 
@@ -98,6 +98,19 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
     let grants = facts.leases.iter().map(|lease| (lease.worker, lease.granted));
     if has(&["that began"]) && clause.ends_with("began") {
         faults.collect()
+    } else if has(&["the entry reached"]) {
+        let replacements = run.logs().writes.iter().filter(|write| !write.replaced.is_empty());
+        replacements.map(|write| (write.server, write.at)).collect()
+    } else if has(&[" stored "]) && clause.ends_with("request") {
+        let persists = run.trace.records().iter().filter(|one| matches!(one.what, RecordKind::Persisted(_)));
+        persists.map(|record| (record.process, record.at)).collect()
+    } else if has(&["refused to vote"]) {
+        let refusals = run.trace.records().iter().filter(|record| {
+            let mut line = String::new();
+            record.write_line("", &mut line);
+            line.contains("vote-answer(") && line.contains(" false)")
+        });
+        refusals.map(|record| (record.process, record.at)).collect()
     } else if has(&["still renewed"]) {
         let deadlines =
             facts.leases.iter().flat_map(|lease| lease.deadlines.iter().map(|one| (lease.worker, one)));
