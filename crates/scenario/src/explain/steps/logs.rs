@@ -17,7 +17,10 @@ impl Steps<'_> {
             let elected = leader.term.from;
             let previous = explainer.facts.leader_terms.iter().rfind(|term| term.from < elected);
             let since = previous.map_or(SimTime::ZERO, |previous| previous.from);
-            self.uncommitted_claim(logs, since, elected);
+            // If leadership is the lock, the election decides the grant.
+            if !explainer.topology.tokens_are_terms {
+                self.uncommitted_claim(logs, since, elected);
+            }
             self.refused_vote(logs, since, elected);
         }
     }
