@@ -38,6 +38,7 @@ use crate::ui::canvas::height_of;
 use crate::ui::flow::Only;
 use crate::ui::format::px;
 use crate::ui::screen::Screen;
+use crate::ui::signal::effect;
 use crate::ui::terms::Definition;
 use crate::ui::theme;
 use crate::ui::typing::Typing;
@@ -127,7 +128,7 @@ fn connect_to_browser(session: Session) {
         keys::pressed(&event, session, playback, zoom, Some(tabs))
     });
     let title = Memo::new(move |_| session.document.read().scenario.title.clone());
-    Effect::new(move || document().set_title(&format!("{} · Fencepost", title.read())));
+    effect(move || document().set_title(&format!("{} · Fencepost", title.read())));
 }
 
 #[component]

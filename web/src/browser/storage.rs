@@ -8,6 +8,7 @@ use crate::state::lesson::Lesson;
 use crate::state::library::Start;
 use crate::state::run_log::has_crashed;
 use crate::state::session::Session;
+use crate::ui::signal::effect;
 use crate::ui::typing::Typing;
 
 /// Key in the tab's own storage: the id of the scenario that was open when the page was left.
@@ -32,7 +33,7 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
         session.let_go_and_save();
         is_applied
     };
-    Effect::new(move || {
+    effect(move || {
         session.document.track();
         session.draft.track();
         if !session.is_held() {
@@ -60,12 +61,12 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
             let _ = storage.set_item(LEFT, &id);
         }
     });
-    Effect::new(move || {
+    effect(move || {
         // Each opened document has another entry in the browser's history.
         session.openings.track();
         session.library.keep_for_reload();
     });
-    Effect::new(move || {
+    effect(move || {
         if let Some(key) = session.key() {
             Start::Scenario(key.id).write();
         } else if lesson.is_open.get() {

@@ -13,6 +13,7 @@ use wasm_bindgen::JsValue;
 use crate::state::conclusion::Conclusion;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
+use crate::ui::signal::effect;
 
 thread_local! {
     /// Callbacks of all figures. A panic stops all of them, because they share one instance.
@@ -55,22 +56,22 @@ impl HostEvents {
                 (session.live_run.get(), conclusion.live_headline())
             }
         });
-        Effect::new(move || {
+        effect(move || {
             let (run, headline) = result.get();
             host_events.emit("verdict", &verdict(&run, &headline));
         });
         let (host_events, at) = (self.clone(), Memo::new(move |_| session.at()));
-        Effect::new(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
+        effect(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
         let host_events = self.clone();
-        Effect::new(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
+        effect(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
         let (host_events, edited) = (self.clone(), Memo::new(move |_| session.edited_document()));
-        Effect::new(move || {
+        effect(move || {
             let is_edited = session.differs_from_original(&edited.get());
             let link = session.link().fragment();
             host_events.emit("change", &[("link", link.into()), ("edited", is_edited.into())]);
         });
         let host_events = self.clone();
-        Effect::new(move || {
+        effect(move || {
             if let Some(message) = session.rejection.get() {
                 host_events.emit("error", &[("message", message.into())]);
             }

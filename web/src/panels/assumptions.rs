@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::state::conclusion::Conclusion;
 use crate::state::search::{AssumptionRow, Report, Task, UserSearch};
 use crate::state::session::Session;
+use crate::ui::signal::effect;
 
 /// Number of inputs above which the budget of their test would not suffice.
 const INPUTS_MAX: u64 = 100_000;
@@ -15,7 +16,7 @@ pub(super) fn AssumptionList() -> impl IntoView {
     let session = Session::from_context();
     let rested = Conclusion::from_context().rested;
     let (search, rows) = (UserSearch::new(session), RwSignal::new(Vec::new()));
-    Effect::new(move || {
+    effect(move || {
         rows.set(Vec::new());
         let Some(open) = rested.get() else { return };
         let run = session.run.get_untracked();

@@ -15,7 +15,7 @@ use crate::ui::colours::{hue_colour, tone_class};
 use crate::ui::flow::Rows;
 use crate::ui::focus::focus_in;
 use crate::ui::format::seconds_column;
-use crate::ui::signal::Depend as _;
+use crate::ui::signal::{Depend as _, effect};
 
 /// The table. A click on a row moves the playhead to the event. `differs`: events that the compared
 /// run does not have.
@@ -48,7 +48,7 @@ pub(crate) fn Events(differs: Memo<Vec<usize>>) -> impl IntoView {
             keep_in_view(scroller, &row);
         }
     };
-    Effect::new(move || {
+    effect(move || {
         listed.depend();
         current.depend();
         if let Some(scroller) = scroller.get() {

@@ -14,14 +14,14 @@ use crate::ui::colours::tone_class;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::focus::focus;
 use crate::ui::scroll::reveal_opened;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// The header's button, and the dialog.
 #[component]
 pub(super) fn WhichLock() -> impl IntoView {
     let (session, tabs) = (Session::from_context(), OpenTab::from_context());
     let (locks, handle) = (Locks::new(session), DialogHandle::new());
-    Effect::new(move || {
+    effect(move || {
         if tabs.shows_locks.get() {
             untrack(|| locks.show());
             handle.open();

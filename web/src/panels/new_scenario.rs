@@ -13,6 +13,7 @@ use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
 use crate::ui::shared::Shared;
+use crate::ui::signal::effect;
 
 /// The answers, with the durations as they were typed.
 #[derive(Clone)]
@@ -291,7 +292,7 @@ fn Text(
     let typed = move |event| form.update(|form| event_target_value(&event).trim().clone_into(field(form)));
     let input = NodeRef::<leptos::html::Input>::new();
     // Another answer can clear this one.
-    Effect::new(move || {
+    effect(move || {
         if let Some(input) = input.get()
             && *field(&mut form.get()) != input.value().trim()
         {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::state::session::Session;
 use crate::ui::pointer::pressed_element;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::Debounce;
 
 /// Time for which a notice is shown.
@@ -39,7 +39,7 @@ pub(crate) fn Rejection() -> impl IntoView {
     });
     on_cleanup(move || elsewhere.remove());
     let hide = Debounce::new(NOTICE_MS);
-    Effect::new(move || {
+    effect(move || {
         if session.notice.with(Option::is_some) {
             hide.call(move || session.notice.set(None));
         }

@@ -6,6 +6,7 @@ use crate::state::library::Item;
 use crate::state::session::Session;
 use crate::ui::download::{blob, file_name, save};
 use crate::ui::flow::Only;
+use crate::ui::signal::effect;
 use crate::ui::typing::Typing;
 
 /// Downloads a scenario, and its draft if it has one. An unreadable one is downloaded as it is stored.
@@ -51,7 +52,7 @@ pub(crate) fn SaveFailure() -> impl IntoView {
     let ids =
         Memo::new(move |_| library.unsaved().iter().map(|item| item.key.id.clone()).collect::<Vec<_>>());
     let dismissed = RwSignal::new(Vec::new());
-    Effect::new(move || {
+    effect(move || {
         let ids = ids.get();
         dismissed.write().retain(|id| ids.contains(id));
     });

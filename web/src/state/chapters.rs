@@ -14,7 +14,7 @@ use crate::state::lesson::{Lesson, Playground};
 use crate::state::playback::Playback;
 use crate::state::session::{Choice, Session, ValidDocument, awaits_test};
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::theme::prefers_reduced_motion;
 
 /// Index of the playground, which follows the chapters.
@@ -90,19 +90,19 @@ impl Chapters {
             stage(session, PAGE_CHAPTERS.get(place.get()?)?, &variants.read())
         });
         let is_guiding = Memo::new(move |_| stage.get().is_some());
-        Effect::new(move || {
+        effect(move || {
             if let Some(Stage { chapter, next: None, .. }) = stage.get() {
                 lesson.mark_chapter_as_seen(chapter);
             }
         });
-        Effect::new(move || {
+        effect(move || {
             session
                 .replaces_fault
                 .set_if_changed(stage.get().is_some_and(|stage| stage.chapter.replaces_fault));
         });
         let is_about_to_play = RwSignal::new(false);
         // A new document or new steps end a playback, so it begins after both.
-        Effect::new(move || {
+        effect(move || {
             if is_about_to_play.get() && !awaits_test(&session.run.read()) {
                 is_about_to_play.set(false);
                 request_animation_frame(move || playback.play_again());

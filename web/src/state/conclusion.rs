@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::state::search::{INPUTS_MAX, OtherFaults, Report, Task, Ticket, submit};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
+use crate::ui::signal::effect;
 use crate::ui::timer::Debounce;
 
 /// Time without a change of the run after which other runs begin.
@@ -60,7 +61,7 @@ impl Conclusion {
         let this = Self { session, rested, headline, other_faults, known, latest };
         // Each run of the effect drops the previous ticket, which cancels that search.
         let ticket = StoredValue::new_local(None);
-        Effect::new(move || {
+        effect(move || {
             ticket.set_value(None);
             if let Some(open) = rested.get()
                 && can_search.get()
@@ -151,7 +152,7 @@ fn is_short(run: &Run) -> bool {
 fn rested_document(session: Session) -> Memo<Option<Shared<ValidDocument>>> {
     let rested = RwSignal::new(None);
     let idle = Debounce::new(IDLE_MS);
-    Effect::new(move || {
+    effect(move || {
         let open = session.document.get();
         if session.is_dragging() || session.progress.read().is_some() {
             idle.cancel();

@@ -10,7 +10,7 @@ use crate::state::compare::Compare;
 use crate::state::search::{OtherChange, Remedies, RemedyCell, Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::Debounce;
 
 /// The search for fixes, its result, and the user's place in that table.
@@ -131,7 +131,7 @@ pub(crate) fn other_changes(session: Session) -> ReadSignal<Option<Vec<OtherChan
     const QUIET_MS: u32 = 250;
     let (rows, set_rows) = signal(None);
     let (search, quiet) = (UserSearch::new(session), Debounce::new(QUIET_MS));
-    Effect::new(move || {
+    effect(move || {
         let checked = session.document.get();
         set_rows.set(None);
         quiet.call(move || {

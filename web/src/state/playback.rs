@@ -10,7 +10,7 @@ use timeline::schedule::{Caption, Moment, Schedule, shown_until};
 use crate::state::session::{Session, ValidDocument, decisive_instant};
 use crate::state::zoom::Zoom;
 use crate::ui::shared::Shared;
-use crate::ui::signal::{Depend as _, SetIfChanged as _};
+use crate::ui::signal::{Depend as _, SetIfChanged as _, effect};
 use crate::ui::theme::prefers_reduced_motion;
 use crate::ui::timer::{FrameClock, now};
 
@@ -121,13 +121,13 @@ impl Playback {
             (session.document.get(), session.is_dragging(), session.hidden_after.get(), steps)
         });
         Effect::watch(move || steps.depend(), move |(), _, _| self.end_steps(), false);
-        Effect::new(move || {
+        effect(move || {
             let at = session.playhead.get();
             if self.moment.get_untracked().is_some_and(|moment| moment.at != at) {
                 self.stop();
             }
         });
-        Effect::new(move || {
+        effect(move || {
             let wants_steps = self.speed.get().is_none();
             if self.playing.get_untracked() && wants_steps != self.moment.get_untracked().is_some() {
                 self.stop();

@@ -14,6 +14,7 @@ use crate::state::zoom::Zoom;
 use crate::ui::measure::measure;
 use crate::ui::palette;
 use crate::ui::shared::Shared;
+use crate::ui::signal::effect;
 use crate::ui::timer::now;
 
 /// Width of the captions' column in a comparison, and the smallest width of a timeline that has room for it.
@@ -119,7 +120,7 @@ impl Layouts {
             Latest { occasion, height: options.height, glide }
         });
         let is_gliding = Memo::new(move |_| !latest.read().glide.is_over(clock.get()));
-        Effect::new(move || {
+        effect(move || {
             clock.track();
             if is_gliding.get() {
                 request_animation_frame(move || _ = clock.try_set(now()));

@@ -7,6 +7,7 @@ use super::TimelineContext;
 use crate::state::session::Session;
 use crate::ui::format::rect_style;
 use crate::ui::scroll::{Edge, scroll_to};
+use crate::ui::signal::effect;
 
 /// An invisible element at the subject of the step.
 #[component]
@@ -17,7 +18,7 @@ pub(super) fn LessonSubject() -> impl IntoView {
         let (process, at) = session.lesson_subject.get()?;
         ctx.layout.read().spot(&ctx.run.read().topology, process, at)
     });
-    Effect::new(move || {
+    effect(move || {
         if session.lesson_subject.get().is_none() {
             return;
         }

@@ -14,6 +14,7 @@ use super::TimelineContext;
 use crate::ui::canvas::cleared_context;
 use crate::ui::format::{px, rect_style};
 use crate::ui::scroll::{Edge, scroll_to};
+use crate::ui::signal::effect;
 
 /// Returns the lane of the store that decides the first stale write, or else of the first store.
 fn store_lane<'a>(layout: &'a Layout, run: &Run) -> Option<&'a Lane> {
@@ -87,7 +88,7 @@ pub(super) fn PinnedStore() -> impl IntoView {
 
 /// Keeps `is_off_screen` true while an element is outside the visible part of the page.
 fn watch_visibility(element: NodeRef<html::Div>, is_off_screen: RwSignal<bool>) {
-    Effect::new(move || {
+    effect(move || {
         let Some(element) = element.get() else { return };
         let changed = Closure::<dyn Fn(js_sys::Array)>::new(move |entries: js_sys::Array| {
             let last: IntersectionObserverEntry = entries.at(-1).unchecked_into();

@@ -13,7 +13,7 @@ use web_sys::{CanvasRenderingContext2d, Event, HtmlCanvasElement, HtmlDivElement
 
 use crate::ui::format::px;
 use crate::ui::pointer::zoom_of;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// Tracks the width of an element. Keeps the last width while the element is hidden.
 pub(crate) fn width_of(root: NodeRef<html::Div>) -> RwSignal<f64> {
@@ -40,7 +40,7 @@ pub(crate) fn height_of(root: NodeRef<html::Div>) -> RwSignal<Option<f64>> {
 /// Calls `run` when the element is mounted and whenever its size changes.
 pub(crate) fn on_resize(root: NodeRef<html::Div>, run: impl Fn(&HtmlDivElement) + 'static) {
     let run: Rc<dyn Fn(&HtmlDivElement)> = Rc::new(run);
-    Effect::new(move || {
+    effect(move || {
         let Some(element) = root.get() else { return };
         run(&element);
         let (run, of) = (Rc::clone(&run), element.clone());
@@ -77,7 +77,7 @@ pub(crate) fn paint_on_change(
         }
     };
     let (on_resize, on_restore) = (ask.clone(), ask.clone());
-    Effect::new(move || {
+    effect(move || {
         track();
         ask();
     });

@@ -1,5 +1,6 @@
 //! A list to choose from.
 
+use crate::ui::signal::effect;
 use leptos::prelude::*;
 
 /// A `select` element. Each option has a value and a text.
@@ -13,7 +14,7 @@ pub(crate) fn Options(
     let list = NodeRef::<leptos::html::Select>::new();
     // Also after a choice that was rejected.
     let choices = Trigger::new();
-    Effect::new(move || {
+    effect(move || {
         choices.track();
         options.track();
         if let Some(list) = list.get() {

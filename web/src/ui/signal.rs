@@ -1,4 +1,4 @@
-//! Sets signals without needless updates, and depends on memos.
+//! Sets signals without needless updates, runs effects, and depends on memos.
 
 use leptos::prelude::*;
 
@@ -15,13 +15,19 @@ impl<T: PartialEq + Send + Sync + 'static> SetIfChanged<T> for RwSignal<T> {
     }
 }
 
+/// Runs a function once, and again whenever its signals change. `Effect::new` would be compiled again for each closure.
+pub(crate) fn effect(run: impl FnMut() + 'static) {
+    let boxed: Box<dyn FnMut()> = Box::new(run);
+    Effect::new(boxed);
+}
+
 /// Returns a signal with the latest value of `read`. Unlike the readers of a memo, its readers are not even woken while the
 /// value stays the same. That matters for a value with many readers whose sources change at each move of a drag.
 pub(crate) fn mirrored<T: PartialEq + Send + Sync + 'static>(
     read: impl Fn() -> T + 'static,
 ) -> ReadSignal<T> {
     let mirror = RwSignal::new(untrack(&read));
-    Effect::new(move || mirror.set_if_changed(read()));
+    effect(move || mirror.set_if_changed(read()));
     mirror.read_only()
 }
 

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use web_sys::Element;
 
 use crate::ui::focus::has_focus;
+use crate::ui::signal::effect;
 
 /// The text that the user has typed and that is not applied yet, with its field.
 #[derive(Clone, Copy, Default)]
@@ -64,7 +65,7 @@ impl TypedField {
         let first = value.get_untracked();
         let (shown, known) = (RwSignal::new(first.clone()), StoredValue::new(first));
         let field = Self { shown, typing, value, known, normalize, apply };
-        Effect::new(move || {
+        effect(move || {
             let has_changed_elsewhere = value.get() != known.get_value();
             if has_changed_elsewhere {
                 field.show_value();

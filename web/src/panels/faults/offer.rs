@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::state::search::INPUTS_MAX;
 use crate::state::session::Session;
 use crate::timeline::TimelineContext;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::Debounce;
 
 /// Time without a change after which the page examines whether another fault would matter more.
@@ -17,7 +17,7 @@ pub(super) fn Offer() -> impl IntoView {
     let session = Session::from_context();
     let offer: RwSignal<Option<FaultOffer>> = RwSignal::new(None);
     let waiting = Debounce::new(IDLE_MS);
-    Effect::new(move || {
+    effect(move || {
         let (checked, run, id) = (session.document.get(), session.run.get(), session.selected_fault.get());
         offer.set_if_changed(None);
         let is_at_rest = !session.is_dragging() && session.progress.get().is_none();

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use super::GalleryContext;
 use crate::state::catalog::{StoryInfo, books};
+use crate::ui::signal::effect;
 use crate::ui::theme::Theme;
 
 /// Stories with a recording in `assets/recorded`, and the lock service that it was made with.
@@ -23,7 +24,7 @@ pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
     let preview = Memo::new(move |_| ctx.previews.get(place));
     let (canvas, theme) = (NodeRef::<html::Canvas>::new(), Theme::signal());
     let is_found = Memo::new(move |_| ctx.finds(place));
-    Effect::new(move || {
+    effect(move || {
         theme.track();
         // A card cannot paint while the gallery is closed.
         ctx.dialog.openings.track();

@@ -9,6 +9,7 @@ use scenario::LESSONS;
 use crate::panels::field::SettingFields;
 use crate::state::lesson::{Answer, Lesson};
 use crate::ui::focus::focus_in;
+use crate::ui::signal::effect;
 use question::{Answered, OpenQuestion, TaskView};
 
 /// The panel. Hidden while the lesson is closed.
@@ -18,7 +19,7 @@ pub(crate) fn LessonPanel() -> impl IntoView {
     let place = NodeRef::<html::Div>::new();
     let step = Memo::new(move |_| if lesson.is_open.get() { lesson.step() } else { (0, None) });
     let is_complete = Memo::new(move |_| lesson.is_open.get() && lesson.is_task_complete());
-    Effect::new(move || {
+    effect(move || {
         if is_complete.get() {
             lesson.answer(Answer::Done);
         }

@@ -12,6 +12,7 @@ use crate::state::tune::{Adviser, Tuner};
 use crate::ui::download::copied;
 use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
+use crate::ui::signal::effect;
 
 /// Returns the faults that a goal can name.
 fn faults() -> Vec<(String, String)> {
@@ -26,13 +27,13 @@ pub(super) fn GoalForm(adviser: Adviser) -> impl IntoView {
     let tuner = Tuner::from_context();
     let typed = RwSignal::new(Goal::default());
     let usual = Memo::new(move |_| tuner.usual_goal());
-    Effect::new(move || {
+    effect(move || {
         let usual = usual.get();
         if tuner.goal.read_untracked().is_none() {
             typed.set(usual);
         }
     });
-    Effect::new(move || {
+    effect(move || {
         if let Some(goal) = tuner.goal.get() {
             typed.set(goal);
         }

@@ -13,6 +13,7 @@ use crate::state::tune::{Slider, Sliders, Tuner};
 use crate::timeline::TimelineContext;
 use crate::ui::flow::Rows;
 use crate::ui::format::{field_length, normalize_duration, slider_length};
+use crate::ui::signal::effect;
 use crate::ui::terms::definition;
 
 #[component]
@@ -104,7 +105,7 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
 /// Keeps the thumb at the slider's value.
 fn follow(slider: Memo<Option<Slider>>) -> NodeRef<html::Input> {
     let input = NodeRef::new();
-    Effect::new(move || show(input, slider));
+    effect(move || show(input, slider));
     input
 }
 

@@ -22,7 +22,7 @@ use crate::state::tab::{OpenTab, Tab};
 use crate::state::zoom::Zoom;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
-use crate::ui::signal::Depend as _;
+use crate::ui::signal::{Depend as _, effect};
 pub(crate) use playground::Playground;
 pub(crate) use progress::Answer;
 use progress::{LessonProgress, SavedProgress};
@@ -85,10 +85,10 @@ impl Lesson {
             awaits_answer,
             hidden_after,
         };
-        Effect::new(move || session.hide_after(hidden_after.get()));
-        Effect::new(move || saved_progress.with(SavedProgress::keep));
+        effect(move || session.hide_after(hidden_after.get()));
+        effect(move || saved_progress.with(SavedProgress::keep));
         // Another story resumes its own lesson.
-        Effect::new(move || {
+        effect(move || {
             story.depend();
             if is_open.get() {
                 untrack(|| lesson.show_step());
@@ -111,7 +111,7 @@ impl Lesson {
                 .filter(|step| self.is_open.get() && session.choice.read().variant == step.variant)?;
             Some((step, self.hidden_after.get(), session.openings.get()))
         });
-        Effect::new(move || {
+        effect(move || {
             let (step, run) = (step.get(), session.run.get_untracked());
             zoom.fit_lesson(
                 step.as_ref().map(|(step, hidden, _)| scenario::lesson::focus(&run, step, *hidden)),

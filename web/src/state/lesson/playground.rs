@@ -11,7 +11,7 @@ use super::unneeded::UnneededCards;
 use super::{Answer, Lesson};
 use crate::state::session::{Choice, Session, ValidDocument};
 use crate::state::tab::Tab;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// Beginning of the part `tab` of a link to a goal. The goal's name follows.
 const IN_LINK: &str = "goal,";
@@ -80,27 +80,27 @@ impl Playground {
             repair,
             unneeded: UnneededCards::new(),
         };
-        Effect::new(move || {
+        effect(move || {
             if is_reached.get() {
                 lesson.answer(Answer::Done);
             }
         });
-        Effect::new(move || {
+        effect(move || {
             if is_reached.get() && is_at_repair.get() {
                 playground.unneeded.examine(place.get(), repair.subject.read().to_toml());
             }
         });
-        Effect::new(move || {
+        effect(move || {
             let name = is_open.get().then(|| format!("{IN_LINK}{}", playground.goal().name));
             lesson.tabs.in_place_of_why.set_if_changed(name);
         });
-        Effect::new(move || {
+        effect(move || {
             session.openings.track();
             if is_at_repair.get() && !session.is_edited_untracked() {
                 session.demonstrate(&|| untrack(|| playground.prepare()));
             }
         });
-        Effect::new(move || {
+        effect(move || {
             let (from, to) =
                 if is_at_repair.get() { (Tab::Why, Tab::Repair) } else { (Tab::Repair, Tab::Why) };
             if lesson.tabs.tab.get_untracked() == from {

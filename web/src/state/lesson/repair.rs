@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use crate::state::search::{AttemptReport, Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
+use crate::ui::signal::effect;
 
 /// The result of a search.
 #[derive(Clone)]
@@ -38,7 +39,7 @@ impl Repair {
         let is_defeated = Memo::new(move |_| session.live_run.read().verdict.duplicates > 0);
         let (latest, opened) = (RwSignal::new(None), StoredValue::new(None));
         let repair = Self { session, search: UserSearch::new(session), subject, is_defeated, latest, opened };
-        Effect::new(move || {
+        effect(move || {
             if !is_wanted.get() {
                 return repair.search.cancel();
             }

@@ -20,7 +20,7 @@ use leptos::prelude::*;
 
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::now;
 pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
 pub(crate) use page_searches::cell_search;
@@ -58,7 +58,7 @@ impl UserSearch {
     pub(crate) fn new(session: Session) -> Self {
         let (tickets, started) = (StoredValue::new_local(Vec::new()), StoredValue::new(None));
         let this = Self { session, tickets, started, progress: RwSignal::new(None) };
-        Effect::new(move || {
+        effect(move || {
             session.document.track();
             if !this.is_current() {
                 this.cancel();

@@ -7,7 +7,7 @@ use scenario::Run;
 use super::{Session, ValidDocument};
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// Possible causes and effects of a record. Both lists are sorted.
 pub(crate) struct CausalReach {
@@ -69,7 +69,7 @@ impl Session {
 
     /// Keeps the playhead from resting while the calling component exists, which shows the state at its time.
     pub(crate) fn needs_playhead(self) {
-        Effect::new(move || {
+        effect(move || {
             self.shows_playhead.track();
             self.shows_playhead.set_if_changed(true);
         });

@@ -15,7 +15,7 @@ use super::ValidDocument;
 use crate::state::run_log::record_run;
 use crate::ui::measure::measure;
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::{Debounce, after, now};
 
 /// Simulation steps per slice, which take some tens of milliseconds. Stories need a tenth of that.
@@ -92,7 +92,7 @@ impl Simulator {
             simulator.run(&document.get())
         });
         let (short_rest, long_rest) = (Debounce::new(SHORT_REST_MS), Debounce::new(LONG_REST_MS));
-        Effect::new(move || {
+        effect(move || {
             let run = run.get();
             if awaits_test(&run) {
                 let rest = if run.inputs_taken <= INPUTS_MAX { &short_rest } else { &long_rest };

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::{Tuner, configuration};
 use crate::state::search::{Advice, Goal, Offer, Report, Status, Task, Ticket, submit};
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Adviser {
@@ -29,14 +29,14 @@ impl Adviser {
     pub(crate) fn new(tuner: Tuner) -> Self {
         let running = StoredValue::new_local(None);
         let this = Self { tuner, running, found: RwSignal::new(None), progress: RwSignal::new(None) };
-        Effect::new(move || {
+        effect(move || {
             this.stop();
             this.found.set(None);
             if let Some(goal) = tuner.goal.get() {
                 this.start(goal);
             }
         });
-        Effect::new(move || {
+        effect(move || {
             let now = tuner.configuration.get();
             if running.with_value(|running| running.as_ref().is_some_and(|(of, _)| *of != now)) {
                 this.stop();

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::Tuner;
 use crate::state::search::{CurvePoint, Report, Sheet, Status, Task, Ticket, submit};
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::Debounce;
 
 /// Time for which the settings must rest before their trade-off is searched.
@@ -33,7 +33,7 @@ impl Figures {
             reported: RwSignal::new((String::new(), Ok(Sheet::default()))),
             progress: RwSignal::new(None),
         };
-        Effect::new(move || {
+        effect(move || {
             if is_open.get() {
                 tuner.configuration.with(|_| ());
                 this.follow();
@@ -97,7 +97,7 @@ impl TradeOffs {
                 None => {}
             })));
         };
-        Effect::new(move || {
+        effect(move || {
             ticket.set_value(None);
             resting.cancel();
             if is_open.get() && !this.is_current() {

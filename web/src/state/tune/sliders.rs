@@ -9,7 +9,7 @@ use timeline::{Timing, TimingDrag};
 
 use super::Tuner;
 use crate::state::session::ValidDocument;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// [`Settings`] has the margin only if the worker states or needs one. Otherwise, its slider is added after the others.
 const MARGIN: &str = "margin";
@@ -94,7 +94,7 @@ impl Sliders {
         });
         let this = Self { tuner, valid, invalid: RwSignal::new(None) };
         // Invalid values must not come back with an undo.
-        Effect::new(move || {
+        effect(move || {
             if this.invalid.read().is_some() && this.invalid().is_none() {
                 this.revert();
             }
