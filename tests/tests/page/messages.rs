@@ -1,7 +1,7 @@
 //! Messages on the timeline: the zoom that a step offers, tooltips, and the click that opens "Now".
 
 use fencepost_tests::played;
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::link::Link;
 use scenario::system;
 
@@ -26,8 +26,14 @@ async fn a_selected_grant_offers_the_zoom_to_its_messages(page: &Page) {
     page.click(&format!("#steps li:nth-child({}) .row-button", index + 1)).await;
     page.click(ZOOM).await;
     page.wait_for("the offer is gone", &0, async || page.texts(ZOOM).await.len()).await;
-    let view = async || Link::parse(&page.strings("return [location.hash]", vec![]).await[0]).unwrap().view;
-    page.wait_for("the range", &Some((from, to)), view).await;
+    // A link has the view in whole milliseconds.
+    let shows_only_the_grant = async || {
+        let view = Link::parse(&page.strings("return [location.hash]", vec![]).await[0]).unwrap().view;
+        view.is_some_and(|(start, end)| {
+            start <= from && to <= end && end.since(start) <= Span::from_millis(3)
+        })
+    };
+    page.wait_for("the range", &true, shows_only_the_grant).await;
     page.screenshot("look-messages").await;
 }
 

@@ -84,7 +84,7 @@ fn Step(index: usize, selected: RwSignal<Option<usize>>) -> impl IntoView {
             run.focus.steps.get(index).filter(|step| step.at == at && selected.get() == Some(index))?;
         let (from, to) = system::exchange(&run, step)?;
         let view = View { from, to };
-        (2 * view.span() <= zoom.frame.read().view.span()).then_some(view)
+        (2 * view.within(run.horizon()).span() <= zoom.frame.read().view.span()).then_some(view)
     });
     let row = NodeRef::<html::Button>::new();
     let zoom_in = move |_| {

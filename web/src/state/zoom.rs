@@ -167,10 +167,13 @@ impl Zoom {
         }
     }
 
-    /// Shows a range of time with the lanes of the servers.
+    /// Shows a range of time with the lanes of the servers, and moves the playhead to its middle.
     pub(crate) fn show_servers_in(self, view: View) {
+        let middle = view.from + view.to.since(view.from).scaled(1, 2);
         self.shows_servers.set(Some(true));
-        self.session.view.set(Some(view.within(self.horizon())));
+        // A range that is shorter than any view grows on both sides.
+        self.session.view.set(Some(view.zoomed(self.horizon(), middle, 1.0)));
+        self.session.seek(middle);
     }
 
     /// Shows an event that the picture leaves out: outside the view, or else in a folded lane.

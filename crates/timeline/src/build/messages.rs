@@ -10,7 +10,7 @@ use crate::build::builder::LayoutBuilder;
 use crate::model::geometry::between;
 use crate::model::protocol::CHIP_HEIGHT;
 use crate::model::{Arrow, Detail, FaultFamily, Hue, LabelStyle, MessageArrow, Point, Rect};
-use crate::placement::{HALF_LINE, Obstacle, beside};
+use crate::placement::{HALF_LINE, Obstacle, REQUIRED, beside};
 
 /// Mean distance between arrows below which they cannot be told apart.
 const SPACING_MIN: f64 = 3.5;
@@ -136,7 +136,7 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
     let candidate = run.name(message.to);
     let lack = format!("{candidate} lacks {owner} entry");
     let texts = [&*format!("refuses its vote: {lack}"), &format!("no vote: {lack}")];
-    builder.label_event(line.from.x, builder.server_bar(&lane, 0.0, 0.0), hue, 1, &texts);
+    builder.label_event(line.from.x, builder.server_bar(&lane, 0.0, 0.0), hue, REQUIRED, &texts);
 }
 
 /// Names the first answer that leaves with the commit of its grant.
