@@ -15,10 +15,8 @@ pub fn document(name: &str, changes: &[(&str, &str)]) -> Document {
 
 /// Returns the documents in a folder of `tests`, in order, each with the name of its file without the extension.
 pub fn in_folder(folder: &str) -> Vec<(String, Document)> {
-    let entries = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
-    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
+    let mut paths = crate::folders::entries(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml"));
-    paths.sort();
     paths.iter().map(|path| (path.file_stem().unwrap().display().to_string(), of_file(path))).collect()
 }
 

@@ -8,6 +8,8 @@ pub mod documents;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod explained;
 #[cfg(not(target_arch = "wasm32"))]
+pub mod folders;
+#[cfg(not(target_arch = "wasm32"))]
 pub mod golden;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod layouts;

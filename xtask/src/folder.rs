@@ -1,11 +1,16 @@
 //! Creating, listing and copying folders.
 
+#[expect(unreachable_pub, reason = "the file is a module of a library, too")]
+#[path = "../../tests/src/folders.rs"]
+mod listing;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
+pub(crate) use self::listing::entries;
 use crate::process::Program;
 
 /// Returns the tracked and untracked files of a repository, except ignored ones, relative to its root.

@@ -23,8 +23,7 @@ pub(super) fn empty(project: &Project) -> Result<PathBuf> {
 /// Adds the handwritten files, the files from other folders, the built-in scenarios and the
 /// version.
 pub(super) fn fill(project: &Project, folder: &Path) -> Result<()> {
-    for entry in fs::read_dir(project.root.join("npm"))? {
-        let path = entry?.path();
+    for path in crate::folder::entries(project.root.join("npm"))? {
         if path.is_file() {
             copy(&path, folder)?;
         }

@@ -17,8 +17,7 @@ pub(super) fn run(project: &Project, packed: &Path, command: &Path) -> Result<()
     folder::empty(&folder)?;
     fs::write(folder.join("package.json"), "{ \"type\": \"module\", \"private\": true }\n")?;
     npm(&folder)?.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(packed).succeed()?;
-    for entry in fs::read_dir(project.root.join("npm/test"))? {
-        let path = entry?.path();
+    for path in crate::folder::entries(project.root.join("npm/test"))? {
         let name = path.file_name().context("the path has no file name")?;
         fs::copy(&path, folder.join(name))?;
     }

@@ -93,9 +93,7 @@ pub(super) struct Test {
 
 /// Reads all lists in a folder, sorted by file name.
 pub(super) fn read(folder: &Path) -> Result<Vec<Mutant>> {
-    let entries = fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))?;
-    let mut files: Vec<PathBuf> = entries.map(|entry| Ok(entry?.path())).collect::<Result<_>>()?;
-    files.sort();
+    let files = crate::folder::entries(folder).with_context(|| format!("cannot read {}", folder.display()))?;
     let mut mutants = Vec::new();
     for file in files.iter().filter(|file| file.extension().is_some_and(|kind| kind == "toml")) {
         mutants.extend(parse(&fs::read_to_string(file)?).with_context(|| file.display().to_string())?);

@@ -122,8 +122,8 @@ fn our_crate(name: &str) -> Option<&'static str> {
 /// Reports crates that are missing from [`LAYERS`], because nothing would check their dependencies.
 fn unlisted_crates(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();
-    for entry in fs::read_dir(root.join("crates"))? {
-        let name = entry?.file_name().to_string_lossy().into_owned();
+    for path in crate::folder::entries(root.join("crates"))? {
+        let name = path.file_name().unwrap_or_default().display();
         if !LAYERS.iter().any(|layer| layer.dir == format!("crates/{name}")) {
             violations.push(Violation {
                 file: format!("crates/{name}"),

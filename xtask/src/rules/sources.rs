@@ -21,11 +21,10 @@ pub(crate) fn below(root: &Path, dir: &str, extensions: &[&str]) -> Result<Vec<S
 }
 
 fn collect(root: &Path, dir: &Path, extensions: &[&str], found: &mut Vec<Source>) -> Result<()> {
-    let Ok(entries) = fs::read_dir(dir) else {
+    let Ok(entries) = crate::folder::entries(dir) else {
         return Ok(());
     };
-    for entry in entries {
-        let path = entry?.path();
+    for path in entries {
         if path.is_dir() {
             let name = path.file_name().unwrap_or_default();
             if name != "target" && name != "node_modules" {

@@ -122,8 +122,7 @@ fn damaged_recordings_are_refused() {
 
 #[test]
 fn recordings_of_real_servers_are_accepted() {
-    for entry in std::fs::read_dir(root().join("assets/recorded")).expect("list the recordings") {
-        let path = entry.expect("a recording").path();
+    for path in crate::folders::entries(root().join("assets/recorded")).expect("list the recordings") {
         let story = path.file_stem().and_then(|name| scenario::story(name.to_str()?)).expect("its story");
         let recording = std::fs::read_to_string(path).expect("read the recording");
         output(&["run"], format!("{}\n{recording}", story.text));

@@ -3,6 +3,9 @@
 
 #[path = "../common/mod.rs"]
 mod common;
+#[expect(unreachable_pub, reason = "the file is a module of a library, too")]
+#[path = "../../../../tests/src/folders.rs"]
+mod folders;
 
 mod check;
 mod commands;

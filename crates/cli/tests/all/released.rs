@@ -14,11 +14,10 @@ use sha2::{Digest as _, Sha256};
 
 use crate::common::releases::{read, released_fields, releases};
 use crate::common::root;
+use crate::folders::entries;
 
 fn count_files(folder: &Path) -> usize {
-    let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
-    let visible = entries.filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
-    visible.map(|entry| if entry.path().is_dir() { count_files(&entry.path()) } else { 1 }).sum()
+    entries(folder).unwrap().iter().map(|path| if path.is_dir() { count_files(path) } else { 1 }).sum()
 }
 
 #[test]
@@ -173,8 +172,7 @@ fn an_event_that_an_import_lacks_is_kept() {
 #[test]
 fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
     for release in releases() {
-        for file in fs::read_dir(release.join("documents")).unwrap() {
-            let path = file.unwrap().path();
+        for path in entries(release.join("documents")).unwrap() {
             let text = fs::read_to_string(&path).unwrap();
             let written = Document::parse(&text).unwrap();
             let upgraded = Document::parse(written.upgraded_text()).unwrap();

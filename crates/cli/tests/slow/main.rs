@@ -2,6 +2,9 @@
 
 #[path = "../common/mod.rs"]
 mod common;
+#[expect(unreachable_pub, reason = "the file is a module of a library, too")]
+#[path = "../../../../tests/src/folders.rs"]
+mod folders;
 
 mod fixes;
 mod odds;

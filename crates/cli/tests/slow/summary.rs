@@ -32,7 +32,7 @@ fn every_story_fits_on_a_screen() {
 
 #[test]
 fn every_case_fits_on_a_screen() {
-    let files = fs::read_dir(root().join("tests/cases")).unwrap().map(|entry| entry.unwrap().path());
+    let files = crate::folders::entries(root().join("tests/cases")).unwrap().into_iter();
     let cases: Vec<_> = files.filter(|file| file.extension().is_some_and(|end| end == "toml")).collect();
     assert!(cases.len() > 50);
     for case in cases {

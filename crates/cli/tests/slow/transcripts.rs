@@ -16,8 +16,7 @@ const BEGIN: &str = "```console\n";
 const LEFT_OUT: &str = "…";
 
 fn entries(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("read the folder");
-    entries.map(|entry| entry.expect("read the folder").path()).collect()
+    crate::folders::entries(folder).expect("read the folder")
 }
 
 /// Returns the index of the first paragraph that has the most words of `shown`, so that an update finds a reworded one.

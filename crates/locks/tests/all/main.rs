@@ -3,6 +3,10 @@
 //! only once. `cargo test -p fencepost-locks --test all zookeeper::` runs a single module.
 #![allow(clippy::wildcard_enum_match_arm, reason = "a test matches only the note that it checks")]
 
+#[expect(unreachable_pub, reason = "the file is a module of a library, too")]
+#[path = "../../../../tests/src/folders.rs"]
+mod folders;
+
 mod common;
 
 mod chubby;

@@ -96,8 +96,7 @@ fn folder() -> PathBuf {
 #[test]
 fn the_models_answer_as_the_real_servers() {
     let mut played = 0;
-    for entry in fs::read_dir(folder().join("recorded")).expect("the folder exists") {
-        let path = entry.expect("the folder can be listed").path();
+    for path in crate::folders::entries(folder().join("recorded")).expect("the folder exists") {
         let text = fs::read_to_string(&path).expect("the file is text");
         let recording: toml::Table =
             text.parse().unwrap_or_else(|error| panic!("{}: {error}", path.display()));

@@ -120,8 +120,7 @@ fn a_recorded_simulation_has_the_same_verdict() {
 /// The recordings in the gallery show what the models predict.
 #[test]
 fn real_servers_agree_with_the_simulation() {
-    for file in std::fs::read_dir("../../assets/recorded").unwrap() {
-        let file = file.unwrap().path();
+    for file in crate::folders::entries("../../assets/recorded").unwrap() {
         let story = scenario::story(file.file_stem().unwrap().to_str().unwrap()).unwrap();
         let text = format!("{}\n{}", story.text, std::fs::read_to_string(&file).unwrap());
         let scenario = Document::parse(&text).unwrap().scenario().unwrap();

@@ -72,10 +72,7 @@ fn folder(name: &str) -> PathBuf {
 
 /// Reads all TOML files of a folder, in order of their names.
 pub(crate) fn read<T: DeserializeOwned>(name: &str) -> Vec<(String, T)> {
-    let entries = fs::read_dir(folder(name)).expect("the folder exists");
-    let mut paths: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("the folder can be listed").path()).collect();
-    paths.sort();
+    let paths = fencepost_tests::folders::entries(folder(name)).expect("the folder exists");
     let read = |path: PathBuf| {
         let text = fs::read_to_string(&path).expect("the file is text");
         let read = toml::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()));

@@ -160,8 +160,8 @@ pub(crate) fn check_code(recordings: &[Recording]) {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../crates/scenario/code");
     let recorded = recordings.iter().find(|recording| recording.checks == "code").expect("recorded code");
     for kind in ["lock", "store"] {
-        for entry in fs::read_dir(folder.join(kind)).expect("the folder exists") {
-            let name = entry.expect("the folder can be listed").file_name();
+        for path in fencepost_tests::folders::entries(folder.join(kind)).expect("the folder exists") {
+            let name = path.file_name().expect("a name");
             let file = format!("{kind}/{}", name.to_string_lossy());
             let is_listed = NOT_RUN.iter().any(|(_, files)| files.contains(&file.as_str()));
             let works = recorded.observed.contains_key(&file) || RUN_BY_LIVE.contains(&file.as_str());

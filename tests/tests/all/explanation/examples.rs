@@ -204,10 +204,9 @@ fn the_wording_is_that_of_the_golden_file() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let stories = cases().into_iter().filter(|case| case.variant.is_none());
     let mut runs: Vec<(String, Run)> = stories.map(|case| (case.name(), case.run().explained())).collect();
-    let inputs = std::fs::read_dir(root.join(INPUTS)).unwrap();
-    let mut inputs: Vec<_> = inputs.map(|input| input.unwrap().file_name().into_string().unwrap()).collect();
-    inputs.sort();
-    runs.extend(inputs.into_iter().map(|name| (name.clone(), file(INPUTS, &name, &[]))));
+    let inputs = fencepost_tests::folders::entries(root.join(INPUTS)).unwrap();
+    let inputs = inputs.iter().map(|input| input.file_name().unwrap().display().to_string());
+    runs.extend(inputs.map(|name| (name.clone(), file(INPUTS, &name, &[]))));
     runs.push(("one email, short timeout".into(), file(INPUTS, "one-email", &[("lock.ttl", "10s")])));
     let moved = [("fault.incident.at", "3.815s"), ("fault.incident.point", "before-send")];
     runs.push(("pause after a check".into(), file(INPUTS, "check-then-write", &moved)));

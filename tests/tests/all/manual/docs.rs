@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use document::Document;
 use document::lint::{Level, Rule};
 use document::model::KINDS;
+use fencepost_tests::folders;
 use fencepost_tests::golden::check_generated;
 
 /// Kinds that have a section of docs/models/locks/README.md in place of a page, with its anchor.
@@ -81,9 +82,8 @@ fn the_best_known_incident_needs_its_pause() {
 
 #[test]
 fn every_page_is_of_a_kind() {
-    for entry in fs::read_dir(root().join("docs/models/locks")).expect("read docs/models/locks") {
-        let name =
-            entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
+    for path in folders::entries(root().join("docs/models/locks")).expect("read docs/models/locks") {
+        let name = path.file_name().expect("a name").display().to_string();
         let kind = name.strip_suffix(".md").unwrap_or(&name);
         let is_known = kind == "README" || kinds_with_a_page().any(|known| known == kind);
         assert!(is_known, "docs/models/locks/{name}: no such lock service");
@@ -144,8 +144,7 @@ fn files(folder: &str, end: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     let mut folders = vec![root().join(folder)];
     while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display())) {
-            let path = entry.expect("read the folder").path();
+        for path in folders::entries(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display())) {
             if path.is_dir() {
                 folders.push(path);
             } else if path.to_string_lossy().ends_with(end) {

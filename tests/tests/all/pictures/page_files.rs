@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use document::Document;
+use fencepost_tests::folders::entries;
 use fencepost_tests::{golden, played};
 use scenario::link::Link;
 use scenario::{Chapter, PAGE_CHAPTERS};
@@ -37,17 +38,17 @@ fn each_later_chapter_has_a_preview() {
         let html = bar(chapter) + &preview(&played(chapter.story, None, &[]).explained(), &PREVIEW_WIDTHS);
         golden::check_file(&folder.join(chapter.story).with_extension("html"), &html).unwrap();
     }
-    assert_eq!(fs::read_dir(folder).unwrap().count(), PAGE_CHAPTERS.len() - 1, "a preview has no chapter");
+    assert_eq!(entries(folder).unwrap().len(), PAGE_CHAPTERS.len() - 1, "a preview has no chapter");
 }
 
 #[test]
 fn each_recording_has_a_page_that_opens_it() {
     let pages = assets().join("generated/recorded");
-    let recordings: Vec<_> = fs::read_dir(assets().join("recorded")).unwrap().map(Result::unwrap).collect();
-    for file in recordings.iter().map(fs::DirEntry::path) {
+    let recordings = entries(assets().join("recorded")).unwrap();
+    for file in &recordings {
         let name = file.file_stem().unwrap().to_str().unwrap();
         let story = scenario::story(name).expect("a recording has the name of its story");
-        let text = format!("{}\n{}", story.text, fs::read_to_string(&file).unwrap());
+        let text = format!("{}\n{}", story.text, fs::read_to_string(file).unwrap());
         // The fragment has no quotes: they are encoded.
         let address = format!("../#{}", Link::to_whole(&Document::parse(&text).unwrap()).fragment());
         let page = format!(
@@ -56,14 +57,14 @@ fn each_recording_has_a_page_that_opens_it() {
         );
         golden::check_file(&pages.join(name).with_extension("html"), &page).unwrap();
     }
-    assert_eq!(fs::read_dir(pages).unwrap().count(), recordings.len(), "a page has no recording");
+    assert_eq!(entries(pages).unwrap().len(), recordings.len(), "a page has no recording");
 }
 
 #[test]
 fn the_gallery_lists_every_recording() {
     let cards = include_str!("../../../../web/src/panels/gallery/cards.rs");
-    for file in fs::read_dir(assets().join("recorded")).unwrap() {
-        let name = file.unwrap().file_name().into_string().unwrap();
+    for file in entries(assets().join("recorded")).unwrap() {
+        let name = file.file_name().unwrap().display();
         assert!(cards.contains(&format!("assets/recorded/{name}")), "{name}");
     }
 }

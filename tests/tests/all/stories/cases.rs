@@ -188,10 +188,10 @@ fn findings(document: &Document) -> Vec<Finding> {
 
 #[test]
 fn every_incident_is_listed() {
-    let files = fs::read_dir(root().join("tests/cases")).expect("read the folder");
+    let files = fencepost_tests::folders::entries(root().join("tests/cases")).expect("read the folder");
     let mut found: Vec<String> = files
-        .map(|entry| entry.expect("read the folder").file_name())
-        .filter_map(|name| Some(name.to_str()?.strip_suffix(".toml")?.to_owned()))
+        .iter()
+        .filter_map(|path| Some(path.file_name()?.to_str()?.strip_suffix(".toml")?.to_owned()))
         .collect();
     found.sort();
     let mut listed: Vec<&str> = CASES.iter().map(|(name, _)| *name).collect();

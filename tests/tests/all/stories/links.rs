@@ -12,8 +12,7 @@ use scenario::{Amount, Run, numbers, simulate};
 fn every_link_that_was_ever_made_opens_and_says_what_it_said() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("links");
     let mut opened = 0;
-    for entry in fs::read_dir(&folder).expect("read the folder of links") {
-        let path = entry.expect("read the folder").path();
+    for path in fencepost_tests::folders::entries(&folder).expect("read the folder of links") {
         for line in fs::read_to_string(&path).expect("read the file").lines() {
             let (fragment, counts) = line.split_once('\t').expect("a link, a tab, and the counts");
             let link = Link::parse(fragment).unwrap_or_else(|why| panic!("{fragment}: {why}"));
