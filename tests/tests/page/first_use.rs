@@ -208,12 +208,14 @@ fn the_keyboard_is_enough() {
     });
 }
 
-/// A page that is served over plain HTTP has no `navigator.clipboard`.
+/// A page that is served over plain HTTP has no `navigator.clipboard`, and Safari 16 and 17 copy only with a selection.
 #[test]
 fn a_visitor_copies_a_link_over_plain_http() {
     first_visit("first-plain-http", async |visitor| {
         let page = &visitor.page;
         let without_clipboard = "delete Navigator.prototype.clipboard;
+            const execute = document.execCommand.bind(document);
+            document.execCommand = command => String(getSelection()) !== '' && execute(command);
             addEventListener('copy', event => window.taken = event.clipboardData.getData('text/plain'))";
         page.run(without_clipboard, vec![]).await;
         visitor.click("#export summary").await;

@@ -59,9 +59,23 @@ fn copy_by_command(text: &str) -> Result<JsValue, JsValue> {
             .and_then(|data| call(&data, "setData", &Array::of2(&"text/plain".into(), &text)));
     });
     document().add_event_listener_with_callback("copy", fill.as_ref().unchecked_ref())?;
-    let is_done = call(&document(), "execCommand", &Array::of1(&"copy".into()));
+    let is_done = with_selection(|| call(&document(), "execCommand", &Array::of1(&"copy".into())));
     document().remove_event_listener_with_callback("copy", fill.as_ref().unchecked_ref())?;
     is_done
+}
+
+/// Selects a hidden text during an action. Safari 16 and 17 copy only if something is selected (WebKit bug 156529).
+fn with_selection(action: impl FnOnce() -> Result<JsValue, JsValue>) -> Result<JsValue, JsValue> {
+    let selection = window().get_selection()?.ok_or(JsValue::NULL)?;
+    // Nothing outside a modal dialog can be selected.
+    let parent = document().query_selector("dialog[open]")?.or_else(|| document().body().map(Into::into));
+    let hidden = document().create_element("span")?;
+    hidden.set_class_name("visually-hidden");
+    hidden.set_text_content(Some("copy"));
+    parent.ok_or(JsValue::NULL)?.append_child(&hidden)?;
+    let result = selection.select_all_children(&hidden).and_then(|()| action());
+    hidden.remove();
+    result
 }
 
 fn call(object: &JsValue, method: &str, arguments: &Array) -> Result<JsValue, JsValue> {
