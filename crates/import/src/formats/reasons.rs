@@ -104,9 +104,14 @@ impl Reason {
 }
 
 /// The first match counts.
-const REASONS: [&Reason; 20] = [
+const REASONS: [&Reason; 21] = [
     Reason::CANCELLED,
     Reason::RATE_LIMITER,
+    // An update has the UID of the Lease that its sender has read.
+    &Reason {
+        cause: Cause::Conflict,
+        ..Reason::lasting("that the Lease was deleted or replaced", &["uid in precondition"])
+    },
     &Reason::new(
         Cause::Conflict,
         "a conflicting update",

@@ -1,6 +1,7 @@
 //! The events of one lock, on one clock and with their parties.
 
 mod clocks;
+mod demotions;
 mod leaders;
 mod parties;
 mod sessions;
@@ -142,7 +143,7 @@ impl History {
         let (requests, mut events): (Vec<Event>, Vec<Event>) = events.into_iter().partition(is_request);
         match family {
             Family::ClientGo => parties::drop_mixed(&mut events, &parties, &mut notes),
-            Family::Patroni => drop_known_demotions(&mut events, parties.len()),
+            Family::Patroni => demotions::connect(&mut events, parties.len()),
             Family::Zookeeper => events = stalls::with_stalls(events, parties.len()),
         }
         let has_timeout = |event: &&Event| {
@@ -221,20 +222,6 @@ fn keep_one_lease(entries: &mut Vec<Entry>, notes: &mut Vec<String>) -> Option<S
     let is_clear = |entry: &Entry| count == 1 || entry.kind != Kind::Follows;
     entries.retain(|entry| entry.subject.as_ref().map_or(is_clear(entry), |name| *name == chosen));
     Some(chosen)
-}
-
-/// Drops the lines that Patroni writes while it completes a demotion, if an earlier line shows that demotion.
-fn drop_known_demotions(events: &mut Vec<Event>, parties: usize) {
-    let mut is_demoted = vec![false; parties];
-    events.retain(|event| {
-        let was_demoted = is_demoted[event.party];
-        is_demoted[event.party] = match event.kind {
-            Kind::GaveUp | Kind::ShutDown | Kind::Demoted if event.entry.nuance != Nuance::OfDatabase => true,
-            Kind::Acquired => false,
-            _ => was_demoted,
-        };
-        event.kind != Kind::Demoted || !was_demoted
-    });
 }
 
 /// Keeps one event for each loss and each orderly stop, although libraries write several lines about them.

@@ -86,6 +86,34 @@ fn the_end_of_a_demotion_counts_only_without_its_start() {
 }
 
 #[test]
+fn the_end_of_a_demotion_makes_the_failed_request_before_it_the_loss() {
+    const END: &str = "INFO: updated leader lock during starting after demotion";
+    const RENEWED: &str = "INFO: no action. I am (db2), the leader with the lock";
+    for failure in ["ERROR: failed to update leader lock", "ERROR: Error communicating with DCS"] {
+        let import = timed(&[(0.0, OWNER), (0.1, RENEWED), (10.0, OWNER), (20.0, failure), (31.9, OWNER), (32.0, END)]);
+        let time_of = |kind| import.observed.iter().find(|event| event.kind == kind).map(|event| &event.at);
+        assert_eq!((count(&import, Kind::GaveUp), count(&import, Kind::Demoted)), (1, 0), "{failure}");
+        assert_eq!(time_of(Kind::GaveUp), time_of(Kind::RequestFailed), "{failure}");
+
+        for unconnected in [&[(0.0, failure), (10.0, RENEWED), (20.0, END)][..], &[(0.0, failure), (400.0, END)]] {
+            assert_eq!(count(&timed(unconnected), Kind::Demoted), 1, "{failure}");
+        }
+    }
+}
+
+#[test]
+fn a_replaced_lease_is_no_outage() {
+    let refused = "E leaderelection.go:429] Failed to update lock optimistically: Operation cannot be fulfilled on \
+        leases.coordination.k8s.io \"cart\": StorageError: invalid object, Code: 4, AdditionalErrorMsg: Precondition failed: \
+        UID in precondition: 1111, UID in object meta: ";
+    for new_uid in ["2222", ""] {
+        let import = timed(&[(0.0, &format!("{refused}{new_uid}, falling back to slow path"))]);
+        assert_eq!(import.observed[0].cause, Some(import::Cause::Conflict));
+        assert!(!import.document.contains("[[fault]]"), "{}", import.document);
+    }
+}
+
+#[test]
 fn the_time_between_two_lines_about_one_timeout_is_a_stall() {
     let newer = silent(8_003).replace("sessionid", "session id");
     let closes = "Session 0x7f for server z:2181, Closing socket connection. Attempting reconnect except it is a SessionExpiredException.";
