@@ -50,3 +50,43 @@ fn the_line_in_a_hint_can_replace_the_guess() {
         assert_eq!(with(line).err(), None, "{guess}: {hint}");
     }
 }
+
+#[test]
+fn an_error_about_a_table_shows_a_line_that_works() {
+    // In each line, `@` stands for the key with a wrong value, and then for the line of the hint.
+    const WORKER: &str = "name = 'A', program = [{ acquire = 'job' }]";
+    let store = |keys: &str| format!("store = [{{ name = 'db', {keys} }}]");
+    let worker = |keys: &str| format!("worker = [{{ {WORKER}, {keys} }}]");
+    let mut cases: Vec<(String, &str, &[&str])> = vec![
+        ("lock = { kind = 'etcd', @ }".into(), "checkpoint", &["true", "'5m'", "{}"]),
+        ("network = { @ }".into(), "link", &["true", "{ delay = '1s' }", "[{}]"]),
+        (store("kind = 'external-api', @"), "idempotency", &["true", "'24h'", "{}"]),
+        (store("kind = 'external-api', @"), "idempotency_key", &["true"]),
+        (store("kind = 'unfenced', @"), "effect", &["'emails'", "{ noun = 'emails' }"]),
+        ("worker = [{ name = 'A', @ }]".into(), "program", &["'acquire'", "{ acquire = 'job' }"]),
+        (worker("@"), "shutdown", &["true"]),
+        (worker("@"), "restart", &["true", "'5s'"]),
+        (worker("@"), "wait", &["'1s'"]),
+        (worker("renew = { @ }"), "backoff", &["true", "{ initial = '1s' }"]),
+        (worker("renew = { @ }"), "give_up", &["'5s'"]),
+        ("sweeper = [{ name = 'S', store = 'db', every = '9s', @ }]".into(), "heartbeat", &["'1s'", "{}"]),
+        ("fault = [{ id = 'f', kind = 'crash', on = 'A', @ }]".into(), "at", &["{ plus = '1s' }"]),
+    ];
+    let of_top = ["lock", "network", "host", "store", "worker", "sweeper", "fault", "focus", "expect", "variant"];
+    cases.extend(of_top.map(|key| ("@".to_owned(), key, &["true", "'text'"][..])));
+    let of_expect = ["grant", "write", "event", "tolerances"];
+    cases.extend(of_expect.map(|key| ("expect = [{ @ }]".to_owned(), key, &["true"][..])));
+    for (template, key, values) in cases {
+        let with = |part: &str| {
+            let line = template.replace('@', part);
+            let is_replaced = |old: &&str| old.split(' ').next() == line.split(' ').next();
+            let others: Vec<&str> = FIRST.lines().filter(|old| !is_replaced(old)).collect();
+            Document::parse(&format!("{}\n{line}", others.join("\n"))).unwrap().scenario()
+        };
+        for value in values {
+            let hint = with(&format!("{key} = {value}")).unwrap_err().0.remove(0).hint.unwrap_or_default();
+            let line = hint.split('`').nth(1).unwrap_or_else(|| panic!("{key} = {value}: {hint}"));
+            assert_eq!(with(line).err(), None, "{key} = {value}: {hint}");
+        }
+    }
+}

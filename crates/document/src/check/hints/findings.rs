@@ -2,7 +2,7 @@
 
 use super::products::Catalogue;
 use super::settings::Place;
-use super::{guesses, kinds};
+use super::{guesses, kinds, tables};
 use crate::base::{Defect, Finding, Location, Segment, nearest, plain};
 use crate::model::Scenario;
 use crate::read::completions;
@@ -47,7 +47,7 @@ fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option
     if finding.defect == Defect::UnknownKey {
         return key_hint(catalogue, &place, &keys, value);
     }
-    match (keys.as_slice(), value) {
+    let of_products = match (keys.as_slice(), value) {
         (["lock", "kind"], Value::String(word)) => kinds::lock_kind(catalogue, word),
         (["worker", "client"], Value::String(word)) => kinds::client(catalogue, word, place.lock_kind()),
         ([section, "kind"], Value::String(word)) => kinds::other_kind(catalogue, section, word),
@@ -56,7 +56,8 @@ fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option
             place.product_hint(catalogue, &dotted_names(&keys, value))
         }
         _ => None,
-    }
+    };
+    of_products.or_else(|| tables::example(&keys, finding.defect))
 }
 
 fn key_hint(catalogue: &Catalogue, place: &Place<'_>, keys: &[&str], value: &Value) -> Option<String> {

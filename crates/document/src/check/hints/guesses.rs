@@ -5,6 +5,7 @@ use crate::base::{Defect, Location};
 use crate::model::Scenario;
 use crate::read::completions;
 use crate::syntax::value::{Table, Value};
+use crate::values::duration::Dur;
 
 const REPLICA: &str =
     r#"for a primary with a replica, write `kind = "redis-replicated"` and leave this key out"#;
@@ -25,7 +26,7 @@ pub(super) fn line_to_write(
         Defect::WrongType => wrong_type(place, keys, value),
         Defect::UnknownStep => unknown_step(keys.last()?),
         Defect::MissingKey(key) => missing_key(keys, key),
-        Defect::Other => None,
+        Defect::Other => bare_duration(keys, value),
     }?;
     Some(hint.replace("KEY", keys.last()?).replace("VALUE", &value.to_string()))
 }
@@ -43,7 +44,8 @@ fn unknown_key(place: &Place<'_>, keys: &[&str], value: &Value) -> Option<&'stat
         ["worker", "repeat" | "loop"] => {
             "a loop is a step of the program: write `{ repeat = 3, steps = [...] }`"
         }
-        ["fault", "duration" | "length"] if known.contains(&"for") => "write `for = VALUE`",
+        ["store", key] if key.starts_with("idempoten") => r#"write `idempotency = { retention = "24h" }`"#,
+        ["fault", "duration" | "length" | "restart" | "restart_after"] if known.contains(&"for") => "write `for = VALUE`",
         ["fault", "start" | "time" | "when"] => "write `at = VALUE`",
         ["fault", "on" | "between" | "target"] if known.contains(&"extra") => {
             r#"name both ends and the delay, as in `from = "A", to = "lock", extra = "5s"`"#
@@ -71,6 +73,16 @@ fn wrong_type(place: &Place<'_>, keys: &[&str], value: &Value) -> Option<&'stati
             r#"write an interval, as in `renew = "3s"`; to turn renewal off, write `{ automatic = false }`"#
         }
         (["expect", "verdict" | "assessment"], _) => INTACT,
+        _ => return None,
+    })
+}
+
+/// Returns the hint for a duration in the place of a word or a table.
+fn bare_duration(keys: &[&str], value: &Value) -> Option<&'static str> {
+    value.as_str()?.parse::<Dur>().ok()?;
+    Some(match keys {
+        ["worker", "wait"] => "write `wait = { poll = VALUE }`",
+        ["worker", "renew", "give_up"] => "write `give_up = { after = VALUE }`",
         _ => return None,
     })
 }

@@ -5,6 +5,7 @@ mod guesses;
 mod kinds;
 mod products;
 mod settings;
+mod tables;
 
 pub(crate) use self::findings::{path_hint, with_better_hints};
 
