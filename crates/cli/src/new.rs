@@ -23,6 +23,9 @@ pub(crate) struct NewArgs {
     /// Duration of the lease, or `never`; for Kafka, max.poll.interval.ms [default: the product's]
     #[arg(long, alias = "ttl", value_name = "DURATION")]
     lease: Option<String>,
+    /// Time without a renewal after which the client gives up its lock, before the lease ends [default: the library's]
+    #[arg(long, value_name = "DURATION")]
+    give_up: Option<Dur>,
     /// Duration of the job, 100ms to 48h; for a leader, the time between its writes [default: a part of the lease]
     #[arg(long, value_name = "DURATION")]
     job: Option<Dur>,
@@ -38,7 +41,7 @@ pub(crate) struct NewArgs {
     /// Name of that store, such as "balance"
     #[arg(long, value_name = "NAME")]
     store_name: Option<String>,
-    /// Number of workers, 1 to 26
+    /// Number of workers, 1 to 26; with raft at least 3
     #[arg(long, value_name = "N", default_value_t = 2)]
     workers: usize,
     /// What goes wrong during the first worker's job
@@ -91,6 +94,8 @@ enum FaultArg {
     Outage,
     /// The holder gets SIGTERM
     Deploy,
+    /// The job hangs in a call that never returns, while its renewals go on
+    Hang,
 }
 
 fn workloads() -> impl TypedValueParser<Value = Workload> {
@@ -114,6 +119,7 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
     let mut system = System::new(args.workload);
     system.lock = args.lock.unwrap_or(system.lock);
     system.lease = args.lease.unwrap_or_default();
+    system.give_up = args.give_up.map(Into::into);
     system.job = args.job.map(Into::into);
     system.every = args.every.map(Into::into);
     system.does = args.does.unwrap_or_default();
@@ -121,7 +127,7 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
     system.store_name = args.store_name.unwrap_or_default();
     system.workers = args.workers;
     system.incident = match args.fault {
-        None => Incident::Nothing,
+        None | Some(FaultArg::Hang) => Incident::Nothing,
         Some(FaultArg::Pause) => Incident::Pause,
         Some(FaultArg::LostNode) => Incident::LostNode,
         Some(FaultArg::Partition) => Incident::Partition,
@@ -130,6 +136,10 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
         Some(FaultArg::Outage) => Incident::Outage,
         Some(FaultArg::Deploy) => Incident::Deploy,
     };
+    system.hangs = matches!(args.fault, Some(FaultArg::Hang));
+    if system.hangs && args.length.is_some() {
+        bail!("--for: a job that hangs does not go on; drop --for, or use --fault pause");
+    }
     system.incident_length = args.length.map(Into::into);
     let document = system.document()?;
     for finding in document.lint(&document.scenario()?) {

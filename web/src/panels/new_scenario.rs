@@ -21,19 +21,24 @@ struct Form {
     system: System,
     job: String,
     every: String,
+    give_up: String,
 }
 
 impl Form {
     fn new(workload: Workload) -> Self {
-        Self { system: System::new(workload), job: String::new(), every: String::new() }
+        Self { system: System::new(workload), job: String::new(), every: String::new(), give_up: String::new() }
     }
 
     /// Leaves out the answers to questions that are hidden.
     fn document(&self) -> Result<Shared<ValidDocument>, String> {
         let mut system = self.system.clone();
         system.job = duration(&self.job)?;
-        system.lease =
-            if system.lock.has_lease() { normalize_duration(&system.lease) } else { String::new() };
+        if system.lock.has_lease() {
+            system.lease = normalize_duration(&system.lease);
+            system.give_up = duration(&self.give_up)?;
+        } else {
+            system.lease.clear();
+        }
         match system.workload {
             Workload::ScheduledJob => system.every = duration(&self.every)?,
             Workload::ReadModifyWrite => system.does.clear(),
@@ -135,12 +140,26 @@ fn incidents(system: &System) -> Vec<Choice> {
             value,
             title: incident.title.to_owned(),
             about: "",
-            is_chosen: incident.part == system.incident,
+            is_chosen: incident.part == system.incident && !system.hangs,
         }
     };
     // The length of the job is a question of its own.
     let is_offered = |incident| incident != Incident::LongJob && system.can_have_incident(incident);
-    (0..INCIDENTS.len()).filter(|value| is_offered(INCIDENTS[*value].part)).map(choice).collect()
+    let hang = Choice {
+        value: INCIDENTS.len(),
+        title: "The job hangs, and its renewals go on".to_owned(),
+        about: "",
+        is_chosen: system.hangs,
+    };
+    let offered = (0..INCIDENTS.len()).filter(|value| is_offered(INCIDENTS[*value].part));
+    [hang].into_iter().chain(offered.map(choice)).collect()
+}
+
+/// The value after those of [`INCIDENTS`] stands for a job that hangs.
+fn choose_incident(system: &mut System, value: usize) {
+    let listed = INCIDENTS.get(value);
+    system.incident = listed.map_or(Incident::Nothing, |incident| incident.part);
+    system.hangs = listed.is_none();
 }
 
 /// Keeps a lock that the user has chosen, if it fits.
@@ -224,6 +243,8 @@ fn Questions(new: NewDialog) -> impl IntoView {
                     choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
                 <Text id="new-lease" title="Lease" form field=|form| &mut form.system.lease usual=usual(usual_lease)
                     attr:hidden=move || !form.read().system.lock.has_lease() />
+                <Text id="new-give-up" title="It gives up after" form field=|form| &mut form.give_up usual=usual(usual_give_up)
+                    attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
                 <Text id="new-every" title="It starts every" form field=|form| &mut form.every
                     usual=usual(|document, _| document.get(&Path::worker("A", WorkerKey::EVERY))) attr:hidden=move || !is(Workload::ScheduledJob) />
@@ -232,8 +253,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
                 <Text id="new-store-name" title="It writes to" form field=|form| &mut form.system.store_name
                     usual=usual(|document, _| document.get(&Path::store("0", StoreKey::NAME))) />
                 <Question id="new-store" title="What is that?" form choices=stores choose=|system, value| system.store = &STORES[value] />
-                <Question id="new-incident" title="What goes wrong?" form choices=incidents
-                    choose=|system, value| system.incident = INCIDENTS[value].part />
+                <Question id="new-incident" title="What goes wrong?" form choices=incidents choose=choose_incident />
                 <Question id="new-workers" title="Workers" form choices=workers choose=|system, value| system.workers = value />
             </div>
             <div class="new-result">
@@ -251,6 +271,11 @@ fn usual_lease(_: &Document, scenario: &Scenario) -> Option<String> {
     let Client { requested, renew, .. } = Client::of(scenario, scenario.worker.first()?);
     let lease = if renew.end_at_max_duration == Some(true) { renew.max_duration?.0 } else { requested };
     Some(if lease == Span::ZERO { "never".to_owned() } else { Dur(lease).to_string() })
+}
+
+fn usual_give_up(_: &Document, scenario: &Scenario) -> Option<String> {
+    let after = Client::of(scenario, scenario.worker.first()?).gives_up_after();
+    Some(after.map_or_else(|| "never".to_owned(), |after| Dur(after).to_string()))
 }
 
 fn usual_job(document: &Document, scenario: &Scenario) -> Option<String> {

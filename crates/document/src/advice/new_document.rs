@@ -3,6 +3,7 @@
 //! [`System`] describes a user's own system. [`Answers`] gives every lock the same job of 20 items.
 
 mod answers;
+mod fault;
 mod lock_choices;
 mod system;
 mod workload;
@@ -16,6 +17,7 @@ pub use self::answers::{INCIDENTS, LOCKS, STORES};
 pub use self::lock_choices::LockChoice;
 pub use self::system::System;
 pub use self::workload::{Workload, WorkloadText};
+use self::fault::IncidentFault;
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::{Problem, Problems};
 use crate::document::Document;
@@ -214,7 +216,8 @@ impl Answers {
         let _ = write!(out, "\n\n[[store]]\nname = \"{store}\"\n{store_keys}\n");
         self.write_workers(job, &mut out);
         let (length, clock_of) = (format!("{}s", self.span()), self.lock.part.clock_of);
-        IncidentFault { incident, begins: begins(job), length, clock_of, has_failover }.write(&mut out);
+        IncidentFault { incident, begins: begins(job), length, clock_of, has_failover, is_in_server: false }
+            .write(&mut out);
         out
     }
 
@@ -253,49 +256,6 @@ impl Answers {
             let _ =
                 write!(out, "\n[[worker]]\nname    = \"{name}\"\nextends = \"A\"\nstart   = \"{start}s\"\n");
         }
-    }
-}
-
-/// The fault that stands for an incident.
-struct IncidentFault {
-    incident: Incident,
-    begins: Span,
-    /// Duration of the fault or size of the jump, as in a document.
-    length: String,
-    clock_of: &'static str,
-    has_failover: bool,
-}
-
-impl IncidentFault {
-    fn write(self, out: &mut String) {
-        let Self { incident, begins, length, clock_of, has_failover } = self;
-        let jumping = format!("on   = \"{clock_of}\"");
-        let (kind, target) = match incident {
-            Incident::Nothing | Incident::LongJob => return,
-            Incident::Pause => ("pause", "on   = \"A\""),
-            Incident::LostNode => ("power-off", "on   = \"A\""),
-            Incident::Partition => ("partition", "from = \"A\"\nto   = \"lock\""),
-            Incident::Outage => ("partition", "from = \"workers\"\nto   = \"lock\""),
-            Incident::ClockJump => ("clock-jump", jumping.as_str()),
-            Incident::Failover if has_failover => ("failover", ""),
-            Incident::Failover => ("crash", "on   = \"n1\""),
-            Incident::Deploy => ("terminate", "on   = \"A\""),
-        };
-        let at = match incident {
-            Incident::Failover => "{ after = \"A acquires\", plus = \"50ms\" }".to_owned(),
-            _ => format!("\"{}\"", Dur(begins)),
-        };
-        let _ = write!(out, "\n[[fault]]\nid   = \"incident\"\nkind = \"{kind}\"\n");
-        if !target.is_empty() {
-            let _ = writeln!(out, "{target}");
-        }
-        let _ = writeln!(out, "at   = {at}");
-        let _ = match incident {
-            Incident::Pause | Incident::Partition | Incident::Outage => writeln!(out, "for  = \"{length}\""),
-            Incident::Failover => writeln!(out, "for  = \"40s\""),
-            Incident::ClockJump => writeln!(out, "by   = \"{length}\""),
-            Incident::LostNode | Incident::Deploy | Incident::Nothing | Incident::LongJob => Ok(()),
-        };
     }
 }
 

@@ -218,3 +218,44 @@ fn the_name_of_a_store_can_have_spaces() {
     system.store_name = " seats  db ".to_owned();
     assert_eq!(system.document().unwrap().get("store.0.name").as_deref(), Some("seats-db"));
 }
+
+#[test]
+fn a_job_that_hangs_keeps_every_lock_that_is_renewed() {
+    let mut stuck = 0;
+    for lock in LockChoice::all().iter().filter(|lock| lock.has_lease()) {
+        let mut system = System::new(lock.workload);
+        (system.lock, system.hangs) = (lock, true);
+        let run = run(&system.document().unwrap());
+        let client = document::model::Client::of(&run.scenario, &run.scenario.worker[0]);
+        if client.renews && client.renew.max_duration.is_none() {
+            assert!(run.assessment.availability >= Availability::Stuck, "{}: {}", lock.name, run.focus.summary);
+            assert_eq!(run.facts.leases.len(), 1, "{}", lock.name);
+            stuck += 1;
+        }
+    }
+    assert!(stuck > 30, "{stuck}");
+}
+
+#[test]
+fn a_client_that_gives_up_early_loses_its_lock_only_in_a_longer_outage() {
+    let mut accepted = 0;
+    for lock in LockChoice::all().iter().filter(|lock| lock.library().is_none() && lock.has_lease()) {
+        let mut system = system(lock.workload, &lock.name, "60s", "");
+        (system.lease, system.give_up) = ("40s".to_owned(), Some(Span::from_secs(8)));
+        let Ok(calm) = system.document() else { continue };
+        assert_eq!(run(&calm).assessment.availability, Availability::Ok, "{}", lock.name);
+        (system.incident, system.incident_length) = (Incident::Outage, Some(Span::from_secs(15)));
+        assert_ne!(run(&system.document().unwrap()).assessment.availability, Availability::Ok, "{}", lock.name);
+        accepted += 1;
+    }
+    assert!(accepted > 8, "{accepted}");
+}
+
+#[test]
+fn a_raft_leader_that_is_cut_off_or_paused_writes_beside_its_successor() {
+    for incident in [Incident::Partition, Incident::Pause] {
+        let mut system = System::new(Workload::Leader);
+        (system.lock, system.incident) = (LockChoice::named("raft").unwrap(), incident);
+        assert!(run(&system.document().unwrap()).verdict.stale_accepted > 0, "{incident:?}");
+    }
+}

@@ -12,6 +12,7 @@ use crate::syntax::value::Table;
 const HAND_WRITTEN: [&str; 6] =
     ["redis", "redis-replicated", "postgres-row", "postgres-advisory", "dynamodb-item", QUEUE];
 const QUEUE: &str = "message-queue";
+const RAFT: &str = "raft";
 
 /// Kinds and titles of the locks without a library that no product's file offers.
 const WITHOUT_LIBRARY: [(&str, &str); 8] = [
@@ -106,14 +107,22 @@ impl LockChoice {
         }
     }
 
-    /// Returns false for a queue without a consumer, and for a consumer without a queue.
+    /// Returns false for a queue without a consumer, for a consumer without a queue, and for Raft without a leader.
     pub fn fits(&self, workload: Workload) -> bool {
+        if self.is_leadership() {
+            return workload == Workload::Leader;
+        }
         (self.kind == QUEUE) == (workload == Workload::QueueConsumer)
     }
 
     pub fn has_lease(&self) -> bool {
         let never_expires = self.keys.contains("\"never\"");
         !never_expires && KINDS.iter().any(|kind| kind.name == self.kind && kind.ttl_min.0 > Span::ZERO)
+    }
+
+    /// Returns true if each worker is part of a Raft server, and works while that server leads.
+    pub(super) fn is_leadership(&self) -> bool {
+        self.kind == RAFT
     }
 
     pub(super) fn is_hand_written(&self) -> bool {
@@ -181,5 +190,11 @@ fn choices() -> Vec<LockChoice> {
             ..usual
         });
     }
+    all.push(LockChoice {
+        about: "Each worker embeds a Raft server, and works while that server believes that it leads.",
+        workload: Workload::Leader,
+        keys: format!("kind = \"{RAFT}\"\nreads = \"check-quorum\""),
+        ..LockChoice::of_kind(RAFT, "Raft: the leader of your own cluster")
+    });
     all
 }

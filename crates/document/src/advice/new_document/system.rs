@@ -5,18 +5,26 @@ use std::fmt::Write as _;
 
 use kernel::Span;
 
+use super::fault::{IncidentFault, write_hang};
 use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
-use super::{IncidentFault, PERIOD, begins, check_job, no_token};
+use super::{PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use crate::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
 use crate::syntax::value::Value;
+use crate::text::length;
 use crate::values::duration::Dur;
 
 /// The workers have the letters as names.
 const WORKERS_MAX: usize = 26;
+/// Number of Raft servers that survive the loss of one.
+const RAFT_SERVERS_MIN: usize = 3;
+/// Renewals that a client tries before it gives up early.
+const ATTEMPTS: u64 = 4;
+/// Shortest time after which a client gives up.
+const GIVE_UP_MIN: Span = Span::from_millis(100);
 /// Time scale of a lock without a lease.
 const SCALE: Span = Span::from_secs(30);
 /// Time between the starts of two workers.
@@ -43,12 +51,16 @@ pub struct System {
     pub store: &'static Answer<StorePart>,
     /// Name of the store. Spaces become hyphens.
     pub store_name: String,
-    /// Number of workers, 1 to 26.
+    /// Time without a renewal after which the client gives up its lock.
+    pub give_up: Option<Span>,
+    /// Number of workers, 1 to 26. With Raft, there are at least 3.
     pub workers: usize,
     /// [`Incident::Deploy`] is SIGTERM alone.
     pub incident: Incident,
     /// Duration of the incident, or the size of a clock's jump.
     pub incident_length: Option<Span>,
+    /// True if the first job hangs for ever, while its renewals go on.
+    pub hangs: bool,
 }
 
 /// Durations that follow from the answers and from the lock's settings.
@@ -78,9 +90,11 @@ impl System {
             does: String::new(),
             store: &STORES[0],
             store_name: String::new(),
+            give_up: None,
             workers: 2,
             incident: Incident::Nothing,
             incident_length: None,
+            hangs: false,
         }
     }
 
@@ -113,6 +127,7 @@ impl System {
             self.lease = usual.lease;
         }
         self.lock = lock;
+        self.workers = self.worker_count();
         if !self.can_have_store(self.store) {
             self.store = usual.store;
         }
@@ -121,8 +136,15 @@ impl System {
         }
     }
 
+    fn worker_count(&self) -> usize {
+        if self.lock.is_leadership() { self.workers.max(RAFT_SERVERS_MIN) } else { self.workers }
+    }
+
     fn check(&self) -> Result<(), Problem> {
         let refuse = |message: String| Err(Problem::of_path("", message, None));
+        if self.lock.is_leadership() && self.workload != Workload::Leader {
+            return refuse("only a leader can have Raft's leadership as its lock".into());
+        }
         if !self.lock.fits(self.workload) {
             return refuse(
                 "a queue consumer needs a queue as its lock, and no other workload can have one".into(),
@@ -167,8 +189,12 @@ impl System {
             length: Dur(times.incident_length).to_string(),
             clock_of: self.deciding_clock(&settings.lock),
             has_failover: settings.lock.has_failover(),
+            is_in_server: self.lock.is_leadership(),
         };
         fault.write(&mut rest);
+        if self.hangs {
+            write_hang(self.store.part.name, times.incident_start, &mut rest);
+        }
         let mut document = self.with_worker(times.duration, store_keys, &rest)?;
         let has_one_server = settings.lock.nodes().len() == 1;
         let downtime = self.incident_length.or(has_one_server.then_some(times.failover));
@@ -180,11 +206,15 @@ impl System {
         if matches!(settings.lock, Lock::RedisReplicated(_)) {
             document.set(&Path::lock(LockKey::DOWN_AFTER), &Dur(times.failover).to_string())?;
         }
-        if self.workload == Workload::Leader
+        let needs_renewals = self.workload == Workload::Leader || self.hangs || self.give_up.is_some();
+        if needs_renewals
             && self.lock.has_lease()
             && let Some(renewals) = document.remedy(&document.scenario()?, RemedyKind::Renew, None)
         {
             renewals.apply(&mut document)?;
+        }
+        if let Some(after) = self.give_up {
+            give_up_after(after, &mut document)?;
         }
         let scenario = document.scenario()?;
         if self.store.part.needs_token && has_no_token(&scenario) {
@@ -235,10 +265,17 @@ impl System {
         if kind == "redis-replicated" {
             out.push_str("lag = \"100ms\"\n");
         }
+        if self.lock.is_leadership() {
+            let servers: Vec<String> = (1..=self.worker_count()).map(|nth| format!("\"n{nth}\"")).collect();
+            let _ = writeln!(out, "nodes = [{}]", servers.join(", "));
+        }
         if self.lock.is_hand_written() && kind.starts_with("redis") {
             out.push_str("release = \"delete\"\n");
         }
         let _ = writeln!(out, "\n[[store]]\nname = \"{name}\"\n{store_keys}\n\n[[worker]]\nname = \"A\"");
+        if self.lock.is_leadership() {
+            out.push_str("host = \"n1\"\n");
+        }
         if let Some(client) = client {
             let _ = writeln!(out, "client = \"{}\"", client.name());
         }
@@ -296,7 +333,7 @@ impl System {
             self.every
                 .unwrap_or_else(|| job.max(takeover).scaled(1, 24).rounded_up_to(Span::from_secs(PERIOD)))
         });
-        let has_fault = !matches!(self.incident, Incident::Nothing | Incident::LongJob);
+        let has_fault = self.hangs || !matches!(self.incident, Incident::Nothing | Incident::LongJob);
         let incident_start = begins(if is_leader { SCALE } else { job });
         // The next holder has written by the end of the fault.
         let usual_length = takeover + every.unwrap_or_default().min(takeover) + job + SLACK.scaled(1, 2);
@@ -319,6 +356,10 @@ impl System {
             (outage + job.times(turns) + SLACK.max(stagger.times(self.workers as u64))).rounded_up_to(SLACK);
         if is_leader {
             duration += takeover.rounded_up_to(SLACK);
+        }
+        if self.hangs {
+            // A lock counts as stuck only if nobody works for half of a short run.
+            duration = duration.max(job.times(4).rounded_up_to(SLACK));
         }
         // The heartbeats of several servers would use up the budget of a long run.
         let longest_period =
@@ -357,9 +398,12 @@ impl System {
         }
         let _ =
             writeln!(out, "program = [\n  {},\n]", self.program(settings.store[0].kind, times).join(",\n  "));
-        for (nth, name) in (0..).zip('B'..).take(self.workers - 1) {
+        for (nth, name) in (0..).zip('B'..).take(self.worker_count() - 1) {
             let start = Dur(times.second_start + times.stagger.times(nth));
             let _ = writeln!(out, "\n[[worker]]\nname = \"{name}\"\nextends = \"A\"\nstart = \"{start}\"");
+            if self.lock.is_leadership() {
+                let _ = writeln!(out, "host = \"n{}\"", nth + 2);
+            }
         }
         out
     }
@@ -396,6 +440,24 @@ impl System {
         steps.push(step("release", lock));
         steps
     }
+}
+
+/// Lets the workers give up their lock after this time without a renewal. They renew often enough to keep it without a fault.
+fn give_up_after(after: Span, document: &mut Document) -> Result<(), Problems> {
+    let scenario = document.scenario()?;
+    let client = Client::of(&scenario, &scenario.worker[0]);
+    let refuse = |message: String| Err(Problem::of_path("", message, None).into());
+    if !client.renews || client.ttl == Span::ZERO {
+        return refuse("only a client that renews a lease can give up early".into());
+    }
+    if !(GIVE_UP_MIN..client.ttl).contains(&after) {
+        let (least, lease) = (length(GIVE_UP_MIN), length(client.ttl));
+        return refuse(format!("a client gives up after at least {least}, and before its lease of {lease} ends"));
+    }
+    let every = client.every.min(after.scaled(1, ATTEMPTS));
+    document.set(&Path::worker("A", WorkerKey::RENEW_EVERY), &Dur(every).to_string())?;
+    document.set(&Path::worker("A", WorkerKey::RENEW_GIVE_UP), &format!("{{ after = \"{}\" }}", Dur(after)))?;
+    Ok(())
 }
 
 /// Rounds down to whole seconds, or to tenths below one second.
