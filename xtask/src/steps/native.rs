@@ -138,7 +138,7 @@ pub(super) fn sweeps(context: &Context<'_>) -> Result<()> {
     test_report::run(integration_tests(context, &SLOW).env(WHOLE_SWEEPS, "1"))
 }
 
-/// Computes the tables in `crates/explore/DEFAULTS.md`.
+/// Computes the tables in `docs/evidence/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "the_page_has_the_figures_of_all_presets")
 }

@@ -1,4 +1,4 @@
-//! Tests the examples of the help, and generates the options in `OPTIONS.md`.
+//! Tests the examples of the help, and generates the options in `docs/commands/options.md`.
 //! `UPDATE=1 cargo test -p fencepost-cli --bin fencepost manual::` rewrites the page.
 
 use std::fmt::Write as _;
@@ -105,7 +105,7 @@ fn section(command: &Command) -> String {
 fn the_manual_has_the_arguments_of_every_command() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"));
     let overview = fs::read_to_string(folder.join("../../docs/commands/README.md")).unwrap();
-    let path = folder.join("OPTIONS.md");
+    let path = folder.join("../../docs/commands/options.md");
     let found = fs::read_to_string(&path).unwrap();
     let (before, rest) = found.split_once(BEGIN).expect("the page has a generated part");
     let (_, after) = rest.split_once(END).expect("the generated part ends");
@@ -119,7 +119,7 @@ fn the_manual_has_the_arguments_of_every_command() {
     let sections: String = commands.iter().copied().map(section).collect();
     let wanted = format!("{before}{BEGIN}{}{sections}\n{END}{after}", shared_table(&root, &commands));
     if wanted != found {
-        assert!(env::var_os("UPDATE").is_some(), "crates/cli/OPTIONS.md is outdated; UPDATE=1 rewrites it");
+        assert!(env::var_os("UPDATE").is_some(), "docs/commands/options.md is outdated; UPDATE=1 rewrites it");
         fs::write(path, wanted).unwrap();
     }
 }

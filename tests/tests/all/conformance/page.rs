@@ -1,4 +1,4 @@
-//! Writes `docs/evidence/conformance.md` and `tests/conformance/DIFFERENCES.md`.
+//! Writes `docs/evidence/conformance.md` and `docs/evidence/differences.md`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -73,7 +73,7 @@ pub(crate) const NOT_RUN: &[(&str, &[&str])] = &[
 /// Compares the pages with the results, or rewrites them if `UPDATE` is set.
 pub(super) fn check(recordings: &[Recording], compared: &[Compared]) {
     check_file("../docs/evidence/conformance.md", &page(recordings, compared));
-    check_file("conformance/DIFFERENCES.md", &differences(compared));
+    check_file("../docs/evidence/differences.md", &differences(compared));
 }
 
 fn check_file(file: &str, page: &str) {
@@ -124,7 +124,7 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
     }
     page +=
         "\nThe models of other systems, such as Hazelcast and Kafka, are not compared with real servers.\n";
-    page += "\n`tests/conformance/DIFFERENCES.md` lists each difference with its reason.\n\n";
+    page += "\n[Known differences](differences.md) lists each one with its reason.\n\n";
     page += CODE;
     for (reason, files) in NOT_RUN {
         let files: Vec<String> = files.iter().map(|file| format!("`{file}`")).collect();

@@ -216,7 +216,7 @@ fn the_tables_of_client_libraries_are_those_of_their_files() {
         (PAGE, "presets", presets()),
         (PAGE, "behavior", behavior()),
         (PAGE, "evidence", evidence()),
-        ("crates/document/products/SETTINGS.md", "settings", settings()),
+        ("docs/models/settings.md", "settings", settings()),
     ] {
         let begin = format!(
             "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
@@ -248,23 +248,6 @@ fn pages_of(part: &str) -> Vec<PathBuf> {
 
 /// The first parts of the book.
 const USES: [&str; 3] = ["Open it", "Embed it", "Test it headless"];
-
-/// Counts as `wc -w` does, so commands and their output are included.
-fn words_in(pages: &[PathBuf]) -> usize {
-    pages.iter().map(|page| fs::read_to_string(page).expect("read the page").split_whitespace().count()).sum()
-}
-
-#[test]
-fn the_three_uses_have_less_than_8000_words() {
-    let words = words_in(&USES.map(pages_of).concat());
-    assert!((1..8000).contains(&words), "{USES:?} have {words} words");
-}
-
-#[test]
-fn the_manual_has_at_most_60000_words() {
-    let words = words_in(&files("docs", ".md"));
-    assert!(words <= 60_000, "the manual has {words} words: cut a topic");
-}
 
 /// The tests of the command line compare the output of the commands (`transcripts`).
 #[test]

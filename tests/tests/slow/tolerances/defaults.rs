@@ -1,4 +1,4 @@
-//! Generates `crates/explore/DEFAULTS.md`.
+//! Generates `docs/evidence/defaults.md`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -7,7 +7,7 @@ use explore::{Figure, FigureGroup, Limit, Tolerances};
 
 use super::preset;
 
-const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/explore/DEFAULTS.md");
+const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/evidence/defaults.md");
 const BEGIN: &str = "<!-- defaults: made by `UPDATE=1 cargo xtask test defaults` -->\n";
 const END: &str = "<!-- end of defaults -->";
 
@@ -36,7 +36,7 @@ fn the_page_has_every_preset_and_the_figures_of_some() {
     for name in explore::presets() {
         assert!(
             page.contains(&format!("| `{name}` |")),
-            "crates/explore/DEFAULTS.md lacks {name}: see its comment"
+            "docs/evidence/defaults.md lacks {name}: see its comment"
         );
     }
     for name in ["controller-runtime", "redisson4", "shedlock"] {
@@ -45,7 +45,7 @@ fn the_page_has_every_preset_and_the_figures_of_some() {
             let row = row(name, &sheet, groups);
             assert!(
                 page.contains(&row),
-                "crates/explore/DEFAULTS.md is outdated, see its comment. It lacks {row}"
+                "docs/evidence/defaults.md is outdated, see its comment. It lacks {row}"
             );
         }
     }
@@ -79,6 +79,6 @@ fn the_page_has_the_figures_of_all_presets() {
     if std::env::var_os("UPDATE").is_some() {
         fs::write(PAGE, format!("{before}{BEGIN}{wanted}{END}{after}")).unwrap();
     } else {
-        assert_eq!(found, wanted, "crates/explore/DEFAULTS.md is outdated");
+        assert_eq!(found, wanted, "docs/evidence/defaults.md is outdated");
     }
 }
