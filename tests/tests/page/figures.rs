@@ -182,7 +182,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         go(&page, "").await;
         page.shown(
             "the controls",
-            "return document.querySelectorAll('figure:has(input:enabled)').length === 16",
+            "return document.querySelectorAll('figure:has(input:enabled)').length === 13",
         )
         .await;
         for (control, key, tone) in

@@ -39,7 +39,7 @@ pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {
             <p class="hint">"Break a healthy system with a pause, a clock and a failover. Then repair it."</p>
             <button id="playground-open" type="button" class="chip main" on:click=play>"Open the playground"</button>
             <h3>"Read"</h3>
-            <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 14 minutes."</p>
+            <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 10 minutes."</p>
             <h3>"Take the lessons"</h3>
             <p class="hint">{format!("{} lessons, about an hour in all. The first one needs no knowledge of locks.", LESSONS.len())}</p>
             <button id="lesson-open" type="button" class="chip" hidden=move || !lesson.exists() on:click=open_own>"Lesson of the open scenario"</button>

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use document::text::{instant, length, rounded_length};
 use document::{Document, Dur};
 use fencepost_tests::golden;
-use figure::{Block, Drawing, Figure, Files};
+use figure::{Block, Figure};
 use kernel::SimTime;
 use scenario::Run;
 use scenario::facts::WriteKind;
@@ -55,7 +55,7 @@ pub(crate) fn figure(block: &Block, value: Option<&str>) -> Figure {
     Figure::new(&block.link().unwrap(), &options).unwrap()
 }
 
-pub(crate) fn run(name: &str, value: Option<&str>) -> (Document, Run) {
+fn run(name: &str, value: Option<&str>) -> (Document, Run) {
     let figure = figure(&essay().0[name], value);
     figure.run(figure.start()).unwrap()
 }
@@ -76,13 +76,13 @@ fn tokens(run: &Run) -> Vec<String> {
 #[test]
 fn each_figure_has_its_picture() {
     let figures = essay().0;
-    assert_eq!(figures.len(), 16);
+    assert_eq!(figures.len(), 13);
     check_pictures(&figures, "essay");
 }
 
 /// A second picture has the name of the first, and the value of the control.
 #[test]
-fn each_repair_has_a_second_picture_with_another_sentence() {
+fn each_figure_has_a_second_picture_with_another_sentence() {
     let (page, figures) = (fs::read_to_string(docs().join("README.md")).unwrap(), essay().0);
     let mut with_two = Vec::new();
     for line in page.lines() {
@@ -97,38 +97,20 @@ fn each_repair_has_a_second_picture_with_another_sentence() {
             .unwrap();
         with_two.push(name);
     }
-    assert_eq!(
-        with_two,
-        [
-            "twice",
-            "no-lock",
-            "pause",
-            "check",
-            "longer",
-            "price",
-            "token",
-            "raise",
-            "redis",
-            "leaders",
-            "reads",
-            "idempotency"
-        ]
-    );
+    assert_eq!(with_two.len(), figures.len());
 }
 
 #[test]
 fn each_figure_shows_the_cause_that_its_text_names() {
     for (name, value, label) in [
-        ("no-lock", "500ms", "reads: nothing yet"),
-        ("no-lock", "3s", "reads: already done"),
-        ("check", "1.2s", "check fails"),
-        ("check", "1.7s", "check passes"),
-        ("raise", "with-the-write", "reads: nothing yet"),
+        ("check", "11s", "check fails"),
+        ("check", "11.7s", "check passes"),
         ("raise", "before-the-read", "raises the fence"),
-        ("redis", "1.5s", "no copy of W1's lock"),
-        ("redis", "500ms", "replica, copy of W1's lock"),
-        ("raft", "1s", "votes for n2"),
-        ("price", "30s", "Longest takeover: 29.1 s."),
+        ("clock", "13.5s", "check passes"),
+        ("redis", "5.5s", "no copy of A's"),
+        ("raft", "original", "votes for n2"),
+        ("raft", "cut-off", "replaced"),
+        ("raft", "behind", "refuses"),
     ] {
         assert!(
             figure(&essay().0[name], Some(value)).svg().unwrap().contains(label),
@@ -155,45 +137,31 @@ fn every_number_of_the_text_comes_from_a_run() {
     let setting = |name, value, path| length(run(name, value).0.get(path).unwrap().parse::<Dur>().unwrap().0);
     let (pause, token, redis) =
         (run("pause", None).1, tokens(&run("token", None).1), tokens(&run("redis", None).1));
-    let check = run("check", Some("2.5s")).1;
-    let checked = run("check", None)
-        .1
-        .events
-        .iter()
-        .find(|event| event.kind == document::model::EventKind::Checked)
-        .unwrap()
-        .at;
-    let price = run("price", Some("30s")).1;
-    let idle = price.facts.leases[1].granted.since(price.facts.blocks[0].from);
+    let resumes = pause.facts.blocks[0].until.unwrap();
     let phrases = [
-        format!("With a pause of {},", setting("twice", Some("5s"), "fault.pause.for")),
         "[playground]: ../#v=1&story=playground".to_owned(),
-        format!("which takes {}", length(charges(&run("no-lock", None).1)[0].since(SimTime::ZERO))),
+        format!("Each charge takes {}", rounded_length(charges(&pause)[1].since(charges(&pause)[0]))),
         format!("Ours lasts {}", setting("lease", None, "lock.ttl")),
-        format!("here every {}", setting("lease", None, "worker.W1.renew.every")),
+        format!("here every {}", setting("lease", None, "worker.A.renew.every")),
         format!("paused for {}.", setting("pause", None, "fault.pause.for")),
         format!(
             "lease expires at {}",
             rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))
         ),
-        format!("At {}, W1 resumes", instant(charges(&pause)[1])),
-        format!("checks at {}, and its write leaves at {}", instant(checked), instant(charges(&check)[0])),
-        format!("With a lease of {}, W1 resumes", setting("longer", Some("20s"), "lock.ttl")),
-        format!(
-            "lease of {}, nobody works for {}",
-            setting("price", Some("30s"), "lock.ttl"),
-            rounded_length(idle)
-        ),
-        format!("With a jump of {}", setting("clock", None, "fault.jump.by")),
-        format!("W1 gets token {}, and W2 gets token {}", token[0], token[1]),
+        format!("At {}, A resumes", instant(resumes)),
+        format!("With a lease of {}, A resumes", setting("longer", Some("10s"), "lock.ttl")),
+        format!("A gets token {}, and B gets token {}", token[0], token[1]),
         format!("already seen {}, and rejects {}", token[1], token[0]),
         format!("paused for just {}", setting("raise", None, "fault.pause.for")),
         format!("has not seen token {} yet", tokens(&run("raise", None).1)[1]),
+        format!("With a jump of {}", setting("clock", None, "fault.jump.by")),
         format!("crashes at {}", setting("redis", None, "fault.failover.at")),
         format!("with token {} again", redis[1]),
     ];
     assert_eq!(redis[0], redis[1]);
-    let mut text = essay().1.split_whitespace().collect::<Vec<_>>().join(" ");
+    // The test of transcripts checks the code blocks.
+    let prose: String = essay().1.split("```").step_by(2).collect();
+    let mut text = prose.split_whitespace().collect::<Vec<_>>().join(" ");
     for markup in ["<b class=\"w1\">", "<b class=\"w2\">", "</b>"] {
         text = text.replace(markup, "");
     }
@@ -209,35 +177,32 @@ fn every_number_of_the_text_comes_from_a_run() {
     assert_eq!(unchecked, [""; 0]);
 }
 
-/// The number of charges where the text says what a position of a slider does.
+/// The number of charges where the text says what a position of a slider does. Six are right.
 #[test]
 fn each_figure_shows_what_the_text_says() {
     for (name, value, count) in [
-        ("twice", None, 2),
-        ("twice", Some("5s"), 1),
-        ("no-lock", None, 2),
-        ("no-lock", Some("2.1s"), 1),
-        ("crash", None, 0),
-        ("lease", Some("never"), 0),
-        ("lease", None, 1),
-        ("pause", Some("2.1s"), 1),
-        ("check", Some("1.4s"), 1),
-        ("check", None, 2),
-        ("longer", None, 2),
-        ("longer", Some("20s"), 1),
-        ("clock", None, 2),
-        ("token", None, 1),
-        ("token", Some("off"), 2),
-        ("raise", None, 2),
-        ("raise", Some("before-the-read"), 1),
-        ("redis", None, 2),
-        ("redis", Some("100ms"), 1),
-        ("redis", Some("500ms"), 1),
+        ("twice", None, 9),
+        ("twice", Some("2s"), 6),
+        ("lease", Some("never"), 3),
+        ("lease", None, 6),
+        ("pause", Some("19s"), 6),
+        ("check", Some("11s"), 6),
+        ("check", None, 7),
+        ("longer", None, 9),
+        ("longer", Some("10s"), 6),
+        ("token", None, 6),
+        ("token", Some("off"), 9),
+        ("raise", None, 7),
+        ("raise", Some("before-the-read"), 6),
+        ("clock", None, 10),
+        ("clock", Some("1s"), 6),
+        ("redis", None, 10),
+        ("redis", Some("8.5s"), 6),
     ] {
         assert_eq!(charges(&run(name, value).1).len(), count, "{name}, {value:?}");
     }
     let duplicates = |value| run("idempotency", Some(value)).1.verdict.duplicates;
-    assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (1, 0));
+    assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (3, 0));
     for (name, value, overwritten) in [
         ("leaders", "off", 1),
         ("leaders", "on", 0),
@@ -247,16 +212,8 @@ fn each_figure_shows_what_the_text_says() {
     ] {
         assert_eq!(run(name, Some(value)).1.verdict.corrupting, overwritten, "{name}, {value}");
     }
-    let clock = run("clock", None).1;
-    assert_eq!(instant(clock.facts.leases[0].ended.unwrap().0), instant(clock.facts.blocks[0].from));
-
-    let raft = figure(&essay().0["raft"], None);
-    let mut drawing = Drawing::new(raft.clone(), Drawing::FRAMES).unwrap();
-    drawing.finish(&Files::Loaded).unwrap();
-    let runs: Vec<Run> = drawing.positions().iter().map(|value| raft.run(value).unwrap().1).collect();
-    assert!(
-        runs.iter()
-            .all(|run| run.verdict.duplicates == 0 && tokens(run).windows(2).all(|pair| pair[0] != pair[1]))
-    );
-    assert!(runs.iter().any(|run| run.verdict.stale_rejected == 0), "a lease that outlasts the pause");
+    for variant in ["original", "cut-off", "behind"] {
+        let verdict = run("raft", Some(variant)).1.verdict;
+        assert_eq!((verdict.duplicates, verdict.token_regressions), (0, 0), "{variant}");
+    }
 }

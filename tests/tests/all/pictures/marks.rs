@@ -15,8 +15,12 @@ fn picture(run: &Run) -> Layout {
     framed(run, &Frame::of(&run.focus), WIDTHS[1])
 }
 
-fn essay(name: &str, value: &str) -> Run {
-    crate::manual::essay::run(name, Some(value)).1
+const CHARGE: &str = include_str!("../../../figures/charge.toml");
+const TOKENS: &str = include_str!("../../../figures/tokens.toml");
+
+fn variant(text: &str, name: &str, changes: &[(&str, &str)]) -> Run {
+    let document = Document::parse(text).unwrap().variant(name).unwrap();
+    scenario::simulate(&fencepost_tests::documents::changed(document, changes).scenario().unwrap()).explained()
 }
 
 /// Returns the run of two workers with these keys. The second one starts after 2 s.
@@ -55,8 +59,8 @@ fn writes(run: &Run, wanted: WriteRole) -> Vec<(&str, u64)> {
 
 #[test]
 fn a_pause_is_before_the_check_after_it_or_after_the_write() {
-    assert_eq!(incidents(&essay("check", "1.2s"), IncidentRole::CheckFailed), [("W1", 162)]);
-    assert_eq!(incidents(&essay("check", "1.7s"), IncidentRole::CheckPassed), [("W1", 15)]);
+    assert_eq!(incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.2s")]), IncidentRole::CheckFailed), [("W1", 162)]);
+    assert_eq!(incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.7s")]), IncidentRole::CheckPassed), [("W1", 15)]);
     let run = played("zookeeper", None, &[("fault.a-pause.at", "5.9s")]).explained();
     assert_eq!(incidents(&run, IncidentRole::CheckPassed), [("A", 38)]);
     assert_eq!(writes(&run, WriteRole::Last), [("A", 40)]);
@@ -65,9 +69,9 @@ fn a_pause_is_before_the_check_after_it_or_after_the_write() {
 
 #[test]
 fn a_read_is_before_or_after_the_other_write() {
-    assert_eq!(incidents(&essay("no-lock", "1s"), IncidentRole::ReadNothing), [("W1", 0), ("W2", 10)]);
-    assert_eq!(incidents(&essay("no-lock", "4s"), IncidentRole::ReadDone), [("W2", 40)]);
-    assert_eq!(writes(&essay("raise", "before-the-read"), WriteRole::Claim), [("W2", 100)]);
+    assert_eq!(incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "1s")]), IncidentRole::ReadNothing), [("W1", 0), ("W2", 10)]);
+    assert_eq!(incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "4s")]), IncidentRole::ReadDone), [("W2", 40)]);
+    assert_eq!(writes(&variant(TOKENS, "before-the-read", &[]), WriteRole::Claim), [("W2", 100)]);
 }
 
 #[test]
@@ -83,7 +87,8 @@ fn a_grant_reaches_the_next_leader_or_does_not() {
     let is_copy = |subject| matches!(subject, MarkSubject::Lease(0, LeaseEvent::Copied { .. }));
     let is_lost = |subject| matches!(subject, MarkSubject::Lease(0, LeaseEvent::NotCopied { .. }));
     let is_vote = |subject| matches!(subject, MarkSubject::Lease(0, LeaseEvent::Vote { .. }));
-    let (fast, slow, raft) = (essay("redis", "0.6s"), essay("redis", "1.5s"), essay("raft", "1s"));
+    let [fast, slow] = ["0.6s", "1.5s"].map(|lag| variant(TOKENS, "redis", &[("lock.lag", lag)]));
+    let raft = variant(TOKENS, "raft", &[]);
     assert_eq!((marked(&fast, is_copy), marked(&fast, is_lost)), (vec![("n2", 6)], vec![]));
     assert_eq!((marked(&slow, is_copy), marked(&slow, is_lost)), (vec![], vec![("n2", 10)]));
     assert_eq!(

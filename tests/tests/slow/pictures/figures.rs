@@ -64,8 +64,8 @@ fn a_window_of_a_millisecond_has_its_frames() {
 /// The lease of 10 s must expire before the holder's write at 2 s.
 #[test]
 fn a_clock_has_frames_on_both_sides_of_its_change() {
-    let essay = include_str!("../../../../docs/essay/charge.toml");
-    let figure = figure(&format!("variant=\"clock\"\ncontrol=\"fault.jump.by=-3s..15s\"\n{essay}")).unwrap();
+    let charge = include_str!("../../../figures/charge.toml");
+    let figure = figure(&format!("variant=\"clock\"\ncontrol=\"fault.jump.by=-3s..15s\"\n{charge}")).unwrap();
     let (positions, _) = drawn(&figure);
     let first = positions.iter().position(|value| figure.picture(value).unwrap().tone == Tone::Bad).unwrap();
     assert_eq!(
@@ -163,8 +163,8 @@ fn a_block_has_options_only_before_its_first_section() {
 
 #[test]
 fn a_choice_keeps_its_signs_and_an_open_end_is_told() {
-    let essay = include_str!("../../../../docs/essay/charge.toml");
-    let jumps = figure(&format!("variant=\"clock\"\ncontrol=\"fault.jump.by=-12s,12s\"\n{essay}")).unwrap();
+    let charge = include_str!("../../../figures/charge.toml");
+    let jumps = figure(&format!("variant=\"clock\"\ncontrol=\"fault.jump.by=-12s,12s\"\n{charge}")).unwrap();
     assert_eq!(jumps.positions(2).into_iter().map(|value| value.text).collect::<Vec<_>>(), ["-12s", "12s"]);
     let open = figure(include_str!("../../../answers/pause-outlasts-run.toml")).unwrap();
     assert!(
@@ -338,9 +338,9 @@ fn a_choice_is_a_switch_or_a_row_of_buttons() {
 
 #[test]
 fn the_listing_marks_the_line_of_the_pause() {
-    let essay = include_str!("../../../../docs/essay/charge.toml");
+    let charge = include_str!("../../../figures/charge.toml");
     let options = "variant=\"check\"\ncontrol=\"fault.pause.at=1.2s,1.7s,3s\"\nlisting=\"W1\"";
-    let figure = figure(&format!("{options}\n{essay}")).unwrap();
+    let figure = figure(&format!("{options}\n{charge}")).unwrap();
     let marked = |value| {
         let listing = figure.picture(value).unwrap().listing.replace('\u{a0}', " ");
         Some(listing.split_once("\"fp-paused\">")?.1.split('<').next()?.to_owned())
