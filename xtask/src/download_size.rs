@@ -34,7 +34,7 @@ impl Size {
 }
 
 /// Folders whose files only a link loads, one at a time: the pages of recordings, and the previews of chapters.
-const LINKED: [&str; 2] = ["recorded", "chapters"];
+const LINKED: [&str; 3] = ["recorded", "chapters", "docs"];
 
 /// Prints the sizes by file type, and fails if the page exceeds a limit.
 pub(crate) fn report(dist: &Path) -> Result<()> {

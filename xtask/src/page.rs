@@ -30,6 +30,9 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
         .context("cannot build the page")?;
     let index = project.dist().join("index.html");
     fs::write(&index, page_comments::removed(&fs::read_to_string(&index)?))?;
+    // With this name, a copy of the page never replaces the front page of the book. Trunk's server needs the other one.
+    let essay = project.dist().join("docs/index.html");
+    fs::rename(&essay, essay.with_extension("htm"))?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
 }

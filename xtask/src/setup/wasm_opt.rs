@@ -24,3 +24,12 @@ pub(super) fn install(project: &Project, step: &Step) -> Result<Installation> {
     BINARYEN.install(project, step)?;
     find(project).context("npm installed wasm-opt, but it does not start")
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn trunk_uses_the_same_version() {
+        let major = super::BINARYEN.version.split('.').next().unwrap();
+        assert!(include_str!("../../../Trunk.toml").contains(&format!("wasm_opt = \"version_{major}\"")));
+    }
+}
