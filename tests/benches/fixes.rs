@@ -14,7 +14,9 @@ use fencepost_tests::benchmarks::{bytes_line, time_line};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() {
-    let files = fencepost_tests::folders::entries(concat!(env!("CARGO_MANIFEST_DIR"), "/cases")).expect("read the folder").into_iter();
+    let files = fencepost_tests::folders::entries(concat!(env!("CARGO_MANIFEST_DIR"), "/cases"))
+        .expect("read the folder")
+        .into_iter();
     let cases = files.filter(|file| file.extension().is_some_and(|extension| extension == "toml"));
     let cases = cases.map(|file| std::fs::read_to_string(file).expect("read the case"));
     let mut times: Vec<Duration> = cases.map(|text| time_of_fix(&text)).collect();

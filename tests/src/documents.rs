@@ -48,7 +48,7 @@ pub fn new(workload: Workload, lock: &str, store: &str, changes: &[(&str, &str)]
     changed(system.document().unwrap(), changes)
 }
 
-fn changed(mut document: Document, changes: &[(&str, &str)]) -> Document {
+pub fn changed(mut document: Document, changes: &[(&str, &str)]) -> Document {
     for (path, value) in changes {
         document.set(path, value).unwrap();
     }

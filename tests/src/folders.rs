@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 /// Endings of the backups that editors and merges leave, and of the files of Windows Explorer.
-const STRAY_ENDINGS: [&str; 9] = ["~", "#", ".bak", ".orig", ".rej", ".swp", ".tmp", "Thumbs.db", "desktop.ini"];
+const STRAY_ENDINGS: [&str; 9] =
+    ["~", "#", ".bak", ".orig", ".rej", ".swp", ".tmp", "Thumbs.db", "desktop.ini"];
 
 /// Returns the files and folders in a folder, in order, without hidden files and backups.
 pub fn entries(folder: impl AsRef<Path>) -> io::Result<Vec<PathBuf>> {

@@ -211,7 +211,8 @@ fn main() -> Result<()> {
     let presets = presets.collect::<Result<Vec<_>>>()?;
     let paths = fs::read_dir(folder.join("services"))?.map(|entry| Ok(entry?.path()));
     let mut paths = paths.collect::<Result<Vec<PathBuf>>>()?;
-    let is_hidden = |path: &PathBuf| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
+    let is_hidden =
+        |path: &PathBuf| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml") && !is_hidden(path));
     paths.sort();
     let services = paths.iter().map(|path| File::read(path, false)).collect::<Result<Vec<_>>>()?;

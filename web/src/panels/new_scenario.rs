@@ -26,7 +26,12 @@ struct Form {
 
 impl Form {
     fn new(workload: Workload) -> Self {
-        Self { system: System::new(workload), job: String::new(), every: String::new(), give_up: String::new() }
+        Self {
+            system: System::new(workload),
+            job: String::new(),
+            every: String::new(),
+            give_up: String::new(),
+        }
     }
 
     /// Leaves out the answers to questions that are hidden.

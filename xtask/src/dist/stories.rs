@@ -12,7 +12,8 @@ const DEPRECATED: &str = "for (const story of stories) story.moral = story.takea
 /// Returns a module that exports `stories`: the name, title, about, takeaway and document of each
 /// scenario in the folder, sorted by name.
 pub(super) fn module(folder: &Path) -> Result<String> {
-    let files = crate::folder::entries(folder).with_context(|| format!("cannot read {}", folder.display()))?;
+    let files =
+        crate::folder::entries(folder).with_context(|| format!("cannot read {}", folder.display()))?;
     let mut out = "// The built-in scenarios.\nexport const stories = [\n".to_owned();
     for file in files {
         let name = file.file_stem().unwrap_or_default().to_string_lossy();

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
@@ -93,7 +93,8 @@ pub(super) struct Test {
 
 /// Reads all lists in a folder, sorted by file name.
 pub(super) fn read(folder: &Path) -> Result<Vec<Mutant>> {
-    let files = crate::folder::entries(folder).with_context(|| format!("cannot read {}", folder.display()))?;
+    let files =
+        crate::folder::entries(folder).with_context(|| format!("cannot read {}", folder.display()))?;
     let mut mutants = Vec::new();
     for file in files.iter().filter(|file| file.extension().is_some_and(|kind| kind == "toml")) {
         mutants.extend(parse(&fs::read_to_string(file)?).with_context(|| file.display().to_string())?);

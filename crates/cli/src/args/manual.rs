@@ -119,7 +119,10 @@ fn the_manual_has_the_arguments_of_every_command() {
     let sections: String = commands.iter().copied().map(section).collect();
     let wanted = format!("{before}{BEGIN}{}{sections}\n{END}{after}", shared_table(&root, &commands));
     if wanted != found {
-        assert!(env::var_os("UPDATE").is_some(), "docs/commands/options.md is outdated; UPDATE=1 rewrites it");
+        assert!(
+            env::var_os("UPDATE").is_some(),
+            "docs/commands/options.md is outdated; UPDATE=1 rewrites it"
+        );
         fs::write(path, wanted).unwrap();
     }
 }

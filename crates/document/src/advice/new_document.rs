@@ -14,10 +14,10 @@ use std::ops::RangeInclusive;
 use kernel::Span;
 
 pub use self::answers::{INCIDENTS, LOCKS, STORES};
+use self::fault::IncidentFault;
 pub use self::lock_choices::LockChoice;
 pub use self::system::System;
 pub use self::workload::{Workload, WorkloadText};
-use self::fault::IncidentFault;
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::{Problem, Problems};
 use crate::document::Document;

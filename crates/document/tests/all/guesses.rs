@@ -72,7 +72,8 @@ fn an_error_about_a_table_shows_a_line_that_works() {
         ("sweeper = [{ name = 'S', store = 'db', every = '9s', @ }]".into(), "heartbeat", &["'1s'", "{}"]),
         ("fault = [{ id = 'f', kind = 'crash', on = 'A', @ }]".into(), "at", &["{ plus = '1s' }"]),
     ];
-    let of_top = ["lock", "network", "host", "store", "worker", "sweeper", "fault", "focus", "expect", "variant"];
+    let of_top =
+        ["lock", "network", "host", "store", "worker", "sweeper", "fault", "focus", "expect", "variant"];
     cases.extend(of_top.map(|key| ("@".to_owned(), key, &["true", "'text'"][..])));
     let of_expect = ["grant", "write", "event", "tolerances"];
     cases.extend(of_expect.map(|key| ("expect = [{ @ }]".to_owned(), key, &["true"][..])));

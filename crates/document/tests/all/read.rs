@@ -119,7 +119,11 @@ fn unknown_keys_find_the_nearest() {
     assert!(far.starts_with("line 17, lock.banana: unknown key; use `nodes`, `ttl`, "), "{far}");
     check("for = \"16s\"", "fro = \"16s\"", "line 54, fault.gc.fro: unknown key; did you mean `for`?");
     check("plus =", "pluss =", "line 53, fault.gc.at.pluss: unknown key; did you mean `plus`?");
-    check("[lock]", "[loc]", "line 1: missing key `lock`\nline 14, loc: unknown key; did you mean `lock`?");
+    check(
+        "[lock]",
+        "[loc]",
+        "line 1: missing key `lock`; write a line such as `lock = { kind = \"etcd\", ttl = \"10s\" }`\nline 14, loc: unknown key; did you mean `lock`?",
+    );
 }
 
 #[test]
@@ -191,7 +195,11 @@ fn steps_are_told_by_their_verb() {
         "line 30, worker.A.program.1: a step needs an action: `acquire`, `release`, `claim`, `read`, \
          `take`, `work`, `until`, `check`, `write`, `finish`, `put`, `repeat` or `items`",
     );
-    check("{ claim = \"disk\" }", "{ take = \"disk\" }", "line 30, worker.A.program.1: missing key `every`");
+    check(
+        "{ claim = \"disk\" }",
+        "{ take = \"disk\" }",
+        "line 30, worker.A.program.1: missing key `every`; write a step such as `{ take = \"db\", every = \"1s\" }`",
+    );
     check(
         "{ check = \"stop-time\" }",
         "{ check = \"deadline\" }",
@@ -220,7 +228,11 @@ fn values_of_the_wrong_kind_are_told() {
         "nodes = \"n1\"",
         "line 16, lock.nodes: expected a list, found \"n1\"",
     );
-    check("[[host]]", "[[host.x]]", "line 10, host: expected a list, found a table");
+    check(
+        "[[host]]",
+        "[[host.x]]",
+        "line 10, host: expected a list, found a table; write a line such as `host = [{ name = \"A\", wall_offset = \"3s\" }]`",
+    );
     check(
         "renew = {",
         "renew = 3 # {",

@@ -30,7 +30,9 @@ pub(super) fn connect(events: &mut Vec<Event>, parties: usize) {
                     (event.kind, event.at) = (Kind::GaveUp, failed_at);
                 }
             }
-            Kind::GaveUp | Kind::ShutDown if event.entry.nuance != Nuance::OfDatabase => party.is_demoted = true,
+            Kind::GaveUp | Kind::ShutDown if event.entry.nuance != Nuance::OfDatabase => {
+                party.is_demoted = true
+            }
             Kind::RequestFailed => party.failed_at = Some(event.at),
             Kind::Renewed | Kind::Failsafe => party.failed_at = None,
             Kind::Acquired => *party = Party::default(),

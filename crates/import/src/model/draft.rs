@@ -144,7 +144,7 @@ impl Text {
 impl Draft<'_> {
     pub(super) fn holder(&self) -> Option<usize> {
         let first_holder =
-            || self.history.events.iter().find(|event| event.kind.holds()).map(|event| event.party);
+            || self.history.events.iter().find(|event| event.shows_holder()).map(|event| event.party);
         self.incident.map(|(incident, _)| incident.holder).or_else(first_holder)
     }
 
@@ -155,7 +155,7 @@ impl Draft<'_> {
             let events = &self.history.events;
             return events
                 .iter()
-                .find(|event| event.kind.holds())
+                .find(|event| event.shows_holder())
                 .or(self.blocked)
                 .or(events.first())
                 .map_or(0, |event| event.at);

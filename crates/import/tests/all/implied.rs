@@ -90,12 +90,21 @@ fn the_end_of_a_demotion_makes_the_failed_request_before_it_the_loss() {
     const END: &str = "INFO: updated leader lock during starting after demotion";
     const RENEWED: &str = "INFO: no action. I am (db2), the leader with the lock";
     for failure in ["ERROR: failed to update leader lock", "ERROR: Error communicating with DCS"] {
-        let import = timed(&[(0.0, OWNER), (0.1, RENEWED), (10.0, OWNER), (20.0, failure), (31.9, OWNER), (32.0, END)]);
+        let import = timed(&[
+            (0.0, OWNER),
+            (0.1, RENEWED),
+            (10.0, OWNER),
+            (20.0, failure),
+            (31.9, OWNER),
+            (32.0, END),
+        ]);
         let time_of = |kind| import.observed.iter().find(|event| event.kind == kind).map(|event| &event.at);
         assert_eq!((count(&import, Kind::GaveUp), count(&import, Kind::Demoted)), (1, 0), "{failure}");
         assert_eq!(time_of(Kind::GaveUp), time_of(Kind::RequestFailed), "{failure}");
 
-        for unconnected in [&[(0.0, failure), (10.0, RENEWED), (20.0, END)][..], &[(0.0, failure), (400.0, END)]] {
+        for unconnected in
+            [&[(0.0, failure), (10.0, RENEWED), (20.0, END)][..], &[(0.0, failure), (400.0, END)]]
+        {
             assert_eq!(count(&timed(unconnected), Kind::Demoted), 1, "{failure}");
         }
     }

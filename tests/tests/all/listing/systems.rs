@@ -117,7 +117,9 @@ fn every_lock_has_one_name_and_takes_every_incident() {
         for incident in INCIDENTS {
             let mut system = System::new(lock.workload);
             (system.lock, system.incident) = (lock, incident.part);
-            assert_eq!(system.document().err(), None, "{}, {}", lock.name, incident.title);
+            let needs_own_service = matches!(incident.part, Incident::Outage | Incident::Deploy);
+            let is_refused = lock.name == "raft" && needs_own_service;
+            assert_eq!(system.document().is_err(), is_refused, "{}, {}", lock.name, incident.title);
         }
     }
 }
@@ -228,7 +230,12 @@ fn a_job_that_hangs_keeps_every_lock_that_is_renewed() {
         let run = run(&system.document().unwrap());
         let client = document::model::Client::of(&run.scenario, &run.scenario.worker[0]);
         if client.renews && client.renew.max_duration.is_none() {
-            assert!(run.assessment.availability >= Availability::Stuck, "{}: {}", lock.name, run.focus.summary);
+            assert!(
+                run.assessment.availability >= Availability::Stuck,
+                "{}: {}",
+                lock.name,
+                run.focus.summary
+            );
             assert_eq!(run.facts.leases.len(), 1, "{}", lock.name);
             stuck += 1;
         }
@@ -239,13 +246,20 @@ fn a_job_that_hangs_keeps_every_lock_that_is_renewed() {
 #[test]
 fn a_client_that_gives_up_early_loses_its_lock_only_in_a_longer_outage() {
     let mut accepted = 0;
-    for lock in LockChoice::all().iter().filter(|lock| lock.library().is_none() && lock.has_lease()) {
+    let is_of_service =
+        |lock: &&LockChoice| lock.library().is_none() && lock.has_lease() && lock.name != "raft";
+    for lock in LockChoice::all().iter().filter(is_of_service) {
         let mut system = system(lock.workload, &lock.name, "60s", "");
         (system.lease, system.give_up) = ("40s".to_owned(), Some(Span::from_secs(8)));
         let Ok(calm) = system.document() else { continue };
         assert_eq!(run(&calm).assessment.availability, Availability::Ok, "{}", lock.name);
         (system.incident, system.incident_length) = (Incident::Outage, Some(Span::from_secs(15)));
-        assert_ne!(run(&system.document().unwrap()).assessment.availability, Availability::Ok, "{}", lock.name);
+        assert_ne!(
+            run(&system.document().unwrap()).assessment.availability,
+            Availability::Ok,
+            "{}",
+            lock.name
+        );
         accepted += 1;
     }
     assert!(accepted > 8, "{accepted}");

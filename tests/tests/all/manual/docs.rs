@@ -144,7 +144,8 @@ fn files(folder: &str, end: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     let mut folders = vec![root().join(folder)];
     while let Some(folder) = folders.pop() {
-        for path in folders::entries(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display())) {
+        for path in folders::entries(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
+        {
             if path.is_dir() {
                 folders.push(path);
             } else if path.to_string_lossy().ends_with(end) {

@@ -19,8 +19,9 @@ const CHARGE: &str = include_str!("../../../figures/charge.toml");
 const TOKENS: &str = include_str!("../../../figures/tokens.toml");
 
 fn variant(text: &str, name: &str, changes: &[(&str, &str)]) -> Run {
-    let document = Document::parse(text).unwrap().variant(name).unwrap();
-    scenario::simulate(&fencepost_tests::documents::changed(document, changes).scenario().unwrap()).explained()
+    let document = Document::parse(text).unwrap().with_variant(name).unwrap();
+    scenario::simulate(&fencepost_tests::documents::changed(document, changes).scenario().unwrap())
+        .explained()
 }
 
 /// Returns the run of two workers with these keys. The second one starts after 2 s.
@@ -59,8 +60,14 @@ fn writes(run: &Run, wanted: WriteRole) -> Vec<(&str, u64)> {
 
 #[test]
 fn a_pause_is_before_the_check_after_it_or_after_the_write() {
-    assert_eq!(incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.2s")]), IncidentRole::CheckFailed), [("W1", 162)]);
-    assert_eq!(incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.7s")]), IncidentRole::CheckPassed), [("W1", 15)]);
+    assert_eq!(
+        incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.2s")]), IncidentRole::CheckFailed),
+        [("W1", 162)]
+    );
+    assert_eq!(
+        incidents(&variant(CHARGE, "check", &[("fault.pause.at", "1.7s")]), IncidentRole::CheckPassed),
+        [("W1", 15)]
+    );
     let run = played("zookeeper", None, &[("fault.a-pause.at", "5.9s")]).explained();
     assert_eq!(incidents(&run, IncidentRole::CheckPassed), [("A", 38)]);
     assert_eq!(writes(&run, WriteRole::Last), [("A", 40)]);
@@ -69,8 +76,14 @@ fn a_pause_is_before_the_check_after_it_or_after_the_write() {
 
 #[test]
 fn a_read_is_before_or_after_the_other_write() {
-    assert_eq!(incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "1s")]), IncidentRole::ReadNothing), [("W1", 0), ("W2", 10)]);
-    assert_eq!(incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "4s")]), IncidentRole::ReadDone), [("W2", 40)]);
+    assert_eq!(
+        incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "1s")]), IncidentRole::ReadNothing),
+        [("W1", 0), ("W2", 10)]
+    );
+    assert_eq!(
+        incidents(&variant(CHARGE, "no-lock", &[("worker.W2.start", "4s")]), IncidentRole::ReadDone),
+        [("W2", 40)]
+    );
     assert_eq!(writes(&variant(TOKENS, "before-the-read", &[]), WriteRole::Claim), [("W2", 100)]);
 }
 

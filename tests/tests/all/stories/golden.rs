@@ -43,7 +43,8 @@ fn no_golden_file_is_without_its_story() {
         ]
         .map(str::to_owned),
     );
-    for path in fencepost_tests::folders::entries(golden::path("")).expect("read the folder of golden files") {
+    for path in fencepost_tests::folders::entries(golden::path("")).expect("read the folder of golden files")
+    {
         let name = path.file_name().expect("a name").display().to_string();
         assert!(known.contains(&name), "golden/{name} belongs to no scenario");
     }

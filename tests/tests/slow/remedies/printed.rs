@@ -43,7 +43,8 @@ fn documents() -> Vec<(String, Document)> {
 /// Returns the files of all products.
 fn files() -> Vec<Table> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates/document/products");
-    let entries = [folder.clone(), folder.join("services")].map(|folder| fencepost_tests::folders::entries(folder).unwrap());
+    let entries = [folder.clone(), folder.join("services")]
+        .map(|folder| fencepost_tests::folders::entries(folder).unwrap());
     let paths = entries.into_iter().flatten();
     let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == "toml"));
     paths.map(|path| fs::read_to_string(path).unwrap().parse().unwrap()).collect()
@@ -394,9 +395,7 @@ fn a_figure_that_a_default_of_the_model_decides_says_so() {
 fn each_measured_product_names_a_recording_of_its_version() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let texts = |path: &Path| match fencepost_tests::folders::entries(path) {
-        Ok(files) => {
-            files.iter().filter_map(|file| fs::read_to_string(file).ok()).collect::<String>()
-        }
+        Ok(files) => files.iter().filter_map(|file| fs::read_to_string(file).ok()).collect::<String>(),
         Err(_) => fs::read_to_string(path).unwrap(),
     };
     let mut measured = 0;

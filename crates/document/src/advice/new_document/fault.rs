@@ -30,7 +30,6 @@ impl IncidentFault {
             Incident::LostNode => ("power-off", "on   = \"A\""),
             Incident::Partition if is_in_server => ("partition", "from = \"n1\"\nto   = \"lock\""),
             Incident::Partition => ("partition", "from = \"A\"\nto   = \"lock\""),
-            Incident::Outage if is_in_server => ("partition", "from = \"lock\"\nto   = \"lock\""),
             Incident::Outage => ("partition", "from = \"workers\"\nto   = \"lock\""),
             Incident::ClockJump => ("clock-jump", jumping.as_str()),
             Incident::Failover if has_failover => ("failover", ""),

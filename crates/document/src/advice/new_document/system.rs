@@ -114,8 +114,11 @@ impl System {
         !depends_on_lock || Self { lock: self.lock, store, ..Self::new(self.lock.workload) }.build().is_ok()
     }
 
-    /// Returns false for a failover without a lock service.
+    /// Returns false for a failover without a lock service, and for incidents that would part a worker from its own Raft server.
     pub fn can_have_incident(&self, incident: Incident) -> bool {
+        if self.lock.is_leadership() {
+            return !matches!(incident, Incident::Outage | Incident::Deploy);
+        }
         incident != Incident::Failover || self.lock.kind != "none"
     }
 
@@ -151,7 +154,12 @@ impl System {
             );
         }
         if !self.can_have_incident(self.incident) {
-            return refuse("a failover needs a lock service".into());
+            let why = if self.lock.is_leadership() {
+                "each worker is part of its Raft server, so choose a partition or a failover"
+            } else {
+                "a failover needs a lock service"
+            };
+            return refuse(why.into());
         }
         if self.every.is_some() && self.workload != Workload::ScheduledJob {
             return refuse("only a scheduled job has an interval".into());
@@ -197,7 +205,12 @@ impl System {
         }
         let mut document = self.with_worker(times.duration, store_keys, &rest)?;
         let has_one_server = settings.lock.nodes().len() == 1;
-        let downtime = self.incident_length.or(has_one_server.then_some(times.failover));
+        let usual_downtime = if self.lock.is_leadership() {
+            Some(times.incident_length)
+        } else {
+            has_one_server.then_some(times.failover)
+        };
+        let downtime = self.incident_length.or(usual_downtime);
         if let Some(downtime) = downtime
             && self.incident == Incident::Failover
         {
@@ -452,11 +465,14 @@ fn give_up_after(after: Span, document: &mut Document) -> Result<(), Problems> {
     }
     if !(GIVE_UP_MIN..client.ttl).contains(&after) {
         let (least, lease) = (length(GIVE_UP_MIN), length(client.ttl));
-        return refuse(format!("a client gives up after at least {least}, and before its lease of {lease} ends"));
+        return refuse(format!(
+            "a client gives up after at least {least}, and before its lease of {lease} ends"
+        ));
     }
     let every = client.every.min(after.scaled(1, ATTEMPTS));
     document.set(&Path::worker("A", WorkerKey::RENEW_EVERY), &Dur(every).to_string())?;
-    document.set(&Path::worker("A", WorkerKey::RENEW_GIVE_UP), &format!("{{ after = \"{}\" }}", Dur(after)))?;
+    document
+        .set(&Path::worker("A", WorkerKey::RENEW_GIVE_UP), &format!("{{ after = \"{}\" }}", Dur(after)))?;
     Ok(())
 }
 

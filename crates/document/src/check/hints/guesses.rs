@@ -45,7 +45,9 @@ fn unknown_key(place: &Place<'_>, keys: &[&str], value: &Value) -> Option<&'stat
             "a loop is a step of the program: write `{ repeat = 3, steps = [...] }`"
         }
         ["store", key] if key.starts_with("idempoten") => r#"write `idempotency = { retention = "24h" }`"#,
-        ["fault", "duration" | "length" | "restart" | "restart_after"] if known.contains(&"for") => "write `for = VALUE`",
+        ["fault", "duration" | "length" | "restart" | "restart_after"] if known.contains(&"for") => {
+            "write `for = VALUE`"
+        }
         ["fault", "start" | "time" | "when"] => "write `at = VALUE`",
         ["fault", "on" | "between" | "target"] if known.contains(&"extra") => {
             r#"name both ends and the delay, as in `from = "A", to = "lock", extra = "5s"`"#
@@ -103,6 +105,10 @@ fn missing_key(table: &[&str], key: &str) -> Option<&'static str> {
         (["store"], "kind") => {
             r#"write `kind = "unfenced"`, or `kind = "fenced-row"` for a store that checks tokens"#
         }
+        (["worker", ..], "every") => r#"write a step such as `{ take = "db", every = "1s" }`"#,
+        (["worker", ..], "steps") => r#"write a step such as `{ repeat = 3, steps = [{ work = "1s" }] }`"#,
+        (["fault"], "at") => r#"write the start, as in `at = "1s"`"#,
+        (["fault", "at"], "after") => r#"write a line such as `at = { after = "A acquires", plus = "1s" }`"#,
         (["fault"], "id") => r#"give the fault any name, as in `id = "first"`"#,
         (["fault"], "from" | "to") => ENDS,
         (["fault"], "extra") => r#"write the delay, as in `extra = "5s"`"#,

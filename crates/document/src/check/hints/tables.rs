@@ -3,7 +3,7 @@
 use crate::base::Defect;
 
 /// The keys that lead to a table or a list of tables, and a value that works there.
-const EXAMPLES: [(&[&str], &str); 24] = [
+const EXAMPLES: [(&[&str], &str); 23] = [
     (&["lock"], r#"{ kind = "etcd", ttl = "10s" }"#),
     (&["lock", "checkpoint"], r#"{ every = "5m" }"#),
     (&["network"], r#"{ delay = "1ms" }"#),
@@ -12,7 +12,10 @@ const EXAMPLES: [(&[&str], &str); 24] = [
     (&["store"], r#"[{ name = "db", kind = "unfenced" }]"#),
     (&["store", "idempotency"], r#"{ retention = "24h" }"#),
     (&["store", "effect"], r#"{ noun = "emails", verb = "sent" }"#),
-    (&["worker"], r#"[{ name = "A", program = [{ acquire = "job" }, { work = "2s" }, { release = "job" }] }]"#),
+    (
+        &["worker"],
+        r#"[{ name = "A", program = [{ acquire = "job" }, { work = "2s" }, { release = "job" }] }]"#,
+    ),
     (&["worker", "program"], r#"[{ acquire = "job" }, { work = "2s" }, { release = "job" }]"#),
     (&["worker", "shutdown"], r#"[{ release = "job" }]"#),
     (&["worker", "restart"], r#"{ delay = "5s" }"#),
@@ -20,13 +23,12 @@ const EXAMPLES: [(&[&str], &str); 24] = [
     (&["sweeper"], r#"[{ name = "sweeper", store = "db", every = "10s" }]"#),
     (&["sweeper", "heartbeat"], r#"{ every = "1s", dead_after = "5s" }"#),
     (&["fault"], r#"[{ id = "gc", kind = "pause", on = "A", at = "1s", for = "15s" }]"#),
-    (&["fault", "at"], r#"{ after = "A acquires", plus = "1s" }"#),
     (&["focus"], r#"{ from = "0s", to = "10s" }"#),
     (&["expect"], r#"[{ assessment = { data = "intact" } }]"#),
     (&["expect", "grant"], r#"{ worker = "A" }"#),
     (&["expect", "write"], r#"{ worker = "A", accepted = true }"#),
     (&["expect", "event"], r#"{ process = "A", kind = "acquired" }"#),
-    (&["expect", "tolerances"], r#"{ pause = "at least 5s" }"#),
+    (&["expect", "tolerances"], r#"{ pause = "5s" }"#),
     (&["variant"], r#"{ longer = { set = { "lock.ttl" = "30s" } } }"#),
 ];
 

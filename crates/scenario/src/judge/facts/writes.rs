@@ -76,7 +76,7 @@ pub struct SentWrite {
     pub record: RecordId,
 }
 
-/// Time in which a worker repeated a request, because its store did not answer or was not ready.
+/// Time in which a worker repeated a request, because its store did not answer or was not ready, or waited for a lost message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct StoreWait {

@@ -200,7 +200,9 @@ impl Fold<'_> {
                     SentRequest { sent: record.at, under: None },
                 );
             }
-            RecordKind::Sent { msg: Msg::Store(_), .. } => self.request_is_sent(record.process),
+            RecordKind::Sent { to, msg: Msg::Store(msg), delivery } => {
+                self.store_message_is_sent(record.process, *to, msg, *delivery)
+            }
             RecordKind::Sent { .. } | RecordKind::Dropped | RecordKind::Persisted(_) => {}
         }
     }
