@@ -27,6 +27,8 @@ pub(crate) struct Depth {
 impl Depth {
     /// Enough for the starts and the ends that the first actions suggest.
     pub(crate) const QUICK: Self = Self { starts: 12, lengths: 6 };
+    /// Enough for the starts next to most actions, such as one within an acquisition.
+    pub(crate) const MORE_STARTS: Self = Self { starts: 40, ..Self::QUICK };
     /// For a fault that is shorter than one that is known to do damage.
     pub(crate) const SHORTER: Self = Self { starts: 40, lengths: 60 };
     pub(crate) const FULL: Self = Self { starts: 120, lengths: 60 };

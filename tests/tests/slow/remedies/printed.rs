@@ -94,7 +94,8 @@ fn entered(document: &Document, lines: &[&str], templates: &[(String, String, St
         .collect();
     for line in lines {
         let found = templates.iter().find_map(|(name, key, template)| {
-            let is_own = values.iter().any(|known| known.0 == name) || key == "worker.hold_at_least";
+            let is_own =
+                values.iter().any(|known| known.0 == name && known.1 == key) || key == "worker.hold_at_least";
             Some((name.as_str(), key.as_str(), read(line, template).filter(|_| is_own)?, true))
         });
         let new = found.unwrap_or_else(|| panic!("no setting of the product reads {line:?}"));
@@ -216,14 +217,19 @@ fn the_printed_settings_of_tune_give_the_promised_scenario() {
     let (templates, mut count) = (templates(), 0);
     for (name, document) in documents() {
         let settings = Settings::of(&document).unwrap();
+        let scenario = document.scenario().unwrap();
+        let known = Client::of(&scenario, &scenario.worker[0]).settings();
         for nth in 0..settings.list().len() {
             let mut values = settings.values();
             values[nth] += settings.list()[nth].step;
             let Ok(promised) = settings.with(&values) else { continue };
             // Each setting is in one of the snippets at least.
             let snippets = settings.snippets(&values);
+            // Two products can have one name for different settings.
             let line_of = |name: &str| {
-                let own = templates.iter().filter(|(of, ..)| of == name);
+                let has_key =
+                    |key: &str| known.iter().any(|own| (own.setting.name, own.setting.key) == (name, key));
+                let own = templates.iter().filter(|(of, key, _)| of == name && has_key(key));
                 own.flat_map(|(_, _, template)| snippets.iter().map(move |snippet| (template, &snippet.text)))
                     .find_map(|(template, text)| {
                         let rest = &text[text.find(template.split('{').next()?)?..];

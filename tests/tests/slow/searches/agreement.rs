@@ -272,3 +272,10 @@ fn a_harmless_run_gets_protections_that_are_no_check_of_the_lease() {
         found.recommended(Purpose::Protect).map(|fix| (checks_at_store(fix), checks_lease(fix))).collect();
     assert_eq!(protections, [(true, false); 3], "{}", found.summary());
 }
+
+#[test]
+fn the_own_row_tries_a_partition_within_an_acquisition() {
+    let document = fencepost_tests::case("postgres-advisory", Some("died-pooled")).document;
+    assert!(damaged_by(&document, &[FaultKind::Partition]).is_some());
+    assert_ne!(own_cell(&document, LockFault::Partition).unwrap().data_text(), "intact");
+}

@@ -383,13 +383,13 @@ impl<'a> Column<'a> {
     }
 
     fn probe(&mut self, runner: &mut Runner) -> Step<()> {
+        let is_thorough = self.row.is_own() && self.wanted == Wanted::WorstRuns;
         let is_probed = |entry: &Entry| {
             let has_lengths = matches!(
                 entry.fault.form,
                 Form::Pause | Form::PauseBeforeSend | Form::CUT_OFF | Form::Delay(..)
             );
-            let probes_rivals = self.row.is_own() && self.wanted == Wanted::WorstRuns;
-            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && probes_rivals);
+            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && is_thorough);
             has_lengths && is_target && entry.is_long && self.fault.includes(entry)
         };
         let probes = runner.ask(&|| {
@@ -400,7 +400,8 @@ impl<'a> Column<'a> {
             ))
         })?;
         let probes = probes.unwrap_or_default();
-        if let Some((probe, (at, size))) = first_damage(runner, probes.iter(), Depth::QUICK)?
+        let depth = if is_thorough { Depth::MORE_STARTS } else { Depth::QUICK };
+        if let Some((probe, (at, size))) = first_damage(runner, probes.iter(), depth)?
             && let Some(hit) = self.survey().hit(runner, &probe.entry, at, span(size))?
         {
             self.add_if_worse(hit, false);
