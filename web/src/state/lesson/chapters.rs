@@ -85,7 +85,7 @@ mod tests {
             let all = PAGE_CHAPTERS.iter().map(|chapter| saved.of_chapter(chapter));
             all.map(|progress| (progress.answer_to(0).is_some(), progress.step)).collect()
         };
-        assert_eq!(state(&saved), [(true, 0), (true, LEADING), (false, 0), (false, 0)]);
+        assert_eq!(state(&saved), [(true, 0), (true, LEADING), (false, 0), (false, 0), (false, 0)]);
 
         saved.change_chapters(&|chapter, progress| {
             if chapter.name == "two-leaders" {
@@ -94,7 +94,10 @@ mod tests {
         });
         let stored = saved.text();
         assert!(!stored.contains("chapters "), "{stored}");
-        assert_eq!(state(&SavedProgress::read(&stored)), [(true, 0), (true, LEADING), (false, 0), (true, 0)]);
+        assert_eq!(
+            state(&SavedProgress::read(&stored)),
+            [(true, 0), (true, LEADING), (false, 0), (false, 0), (true, 0)]
+        );
         assert_eq!(SavedProgress::read(&stored).of("playground").step, 1);
     }
 }
