@@ -186,7 +186,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         )
         .await;
         for (control, key, tone) in
-            [("[role=switch]", Key::Space, "bad"), ("[type=radio]:checked", Key::Right, "warn")]
+            [("[role=switch]", Key::Space, "bad"), ("[type=radio]:checked", Key::Left, "warn")]
         {
             page.keys(control, &key).await;
             page.element(&format!("figure:has({control}:focus) [data-tone={tone}]")).await;

@@ -192,13 +192,14 @@ fn play_shows_an_election_beside_the_timeline_or_in_its_place() {
             page.resize(width, 768).await;
             page.seek_start().await;
             let mut shown = Vec::new();
-            for _ in 0..9 {
+            for _ in 0..12 {
                 page.click("#step-on").await;
                 wait_two_frames(&page).await;
                 shown.push(!page.texts(picture).await.is_empty());
             }
-            // Three steps lead to the crash. Four stages and the step of the new leader follow, and then the write.
-            assert_eq!(shown, [false, false, false, true, true, true, true, true, false], "{width}");
+            // The commit has three stages, and three steps lead to the crash. Four stages and the step of the new leader
+            // follow, and then the write.
+            assert_eq!(shown, [&[true; 3][..], &[false; 3], &[true; 5], &[false]].concat(), "{width}");
             page.click("#show-result").await;
         }
     });
