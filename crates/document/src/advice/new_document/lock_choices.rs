@@ -99,7 +99,7 @@ impl LockChoice {
     /// Returns an explanation in one line.
     pub fn about(&self) -> &'static str {
         if self.is_hand_written() {
-            "Your own code: it does not notice a lost lock, and only a leader renews."
+            "Your own code: by default, it does not notice a lost lock, and only a leader renews."
         } else if self.client == Some(Library::KafkaConsumer) {
             "The lease here is max.poll.interval.ms."
         } else {
