@@ -4,6 +4,7 @@ use fantoccini::key::Key;
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
+use crate::browser::Browser;
 use crate::driver::{UNFENCED_BILLING, on_link};
 use crate::page::Page;
 
@@ -55,7 +56,8 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
         assert_eq!(page.strings(state, vec![]).await, before);
         page.cannot_undo().await;
 
-        page.resize(390, 800).await;
+        // The window of WebKitGTK cannot be as narrow as a phone.
+        page.resize(if page.browser == Browser::WebKit { 560 } else { 390 }, 800).await;
         wait_two_frames(&page).await;
         page.click("#remedy-3-3").await;
         page.element("#cell-verdict.bad").await;

@@ -15,6 +15,7 @@ use crate::ui::flow::Rows;
 use crate::ui::format::{field_length, normalize_duration, slider_length};
 use crate::ui::signal::effect;
 use crate::ui::terms::definition;
+use crate::ui::timer::after;
 
 #[component]
 pub(super) fn SliderList(sliders: Sliders) -> impl IntoView {
@@ -50,8 +51,13 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
     let release = move |end: Input| {
         if is_pressed.get_value() && untrack(|| session.is_dragging()) {
             session.send(end);
+            is_pressed.set_value(false);
+        } else {
+            // Firefox moves the thumb once more after the release, which must not revive a cancelled drag.
+            after(0, move || {
+                is_pressed.try_set_value(false);
+            });
         }
-        is_pressed.set_value(false);
     };
     let slid = move |event: Event| {
         let is_cancelled = is_pressed.get_value() && !untrack(|| session.is_dragging());
