@@ -6,9 +6,9 @@ use crate::formats::Nuance;
 use crate::time::{MINUTE, Millis};
 
 /// Longest time from a failed request to a line about the demotion that it has caused.
-const DEMOTION_MAX: Millis = 5 * MINUTE;
+pub(crate) const DEMOTION_MAX: Millis = 5 * MINUTE;
 
-/// What the lines of one party have shown so far.
+/// State of one party after its lines so far.
 #[derive(Clone, Default)]
 struct Party {
     is_demoted: bool,

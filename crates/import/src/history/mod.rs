@@ -9,6 +9,7 @@ mod stalls;
 
 use kernel::Map;
 
+pub(crate) use self::demotions::DEMOTION_MAX;
 pub(crate) use self::sessions::{is_session_timeout, request_for};
 use self::stalls::Stall;
 use crate::formats::{Family, Nuance};

@@ -4,7 +4,7 @@ use document::text::join_words;
 
 use super::check::TICK;
 use crate::formats::{Family, Nuance, Reason};
-use crate::history::{Event, History, request_for};
+use crate::history::{DEMOTION_MAX, Event, History, request_for};
 use crate::time::{MINUTE, Millis, SECOND, length};
 use crate::{Cause, Kind};
 
@@ -90,7 +90,7 @@ impl<'a> Incident<'a> {
             before.clone().take_while(|other| !other.kind.is_answer() && other.kind != Kind::Waiting)
         {
             if matches!(earlier.kind, Kind::RequestFailed | Kind::Suspended) {
-                let is_demotion = later.entry.nuance == Nuance::Late && later.at - earlier.at < 5 * MINUTE;
+                let is_demotion = later.entry.nuance == Nuance::Late && later.at - earlier.at < DEMOTION_MAX;
                 let is_in_session =
                     history.family == Family::Zookeeper && later.at - earlier.at < SESSION_MAX;
                 if !belong_together(earlier, later) && !is_demotion && !is_in_session {

@@ -23,8 +23,11 @@ pub(crate) struct MessageRoom {
 
 impl MessageRoom {
     pub(crate) fn of(run: &Run, scale: &Scale) -> Self {
+        if run.is_recorded() {
+            return Self::default();
+        }
         let topology = &run.topology;
-        let Some(first) = topology.group(Group::LockService).next().filter(|_| !run.is_recorded()) else {
+        let Some(first) = topology.group(Group::LockService).next() else {
             return Self::default();
         };
         let longest_delay = |group: Group| {
