@@ -35,6 +35,29 @@ pub fn untitled(text: &str, changes: &[(&str, &str)]) -> Document {
     changed(Document::parse(&format!("version = 1\ntitle = \"t\"\n{text}")).unwrap(), changes)
 }
 
+/// Returns three workers whose programs have no release, and end after the scenario. A takeover misses the default
+/// `takeover_goal` of 10 s, but not that of a longer duration.
+pub fn leaders_that_outlast_the_scenario() -> Document {
+    let text = r#"
+        duration = "20s"
+        lock = { kind = "etcd", ttl = "12s" }
+        store = [{ name = "data", kind = "fenced-row" }]
+        fault = [{ id = "f", kind = "crash", on = "A", at = "18s" }]
+        [[worker]]
+        name = "A"
+        program = [{ acquire = "job" }, { claim = "data" }, { items = 40, steps = [{ work = "1s" }, { write = "data" }] }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+        [[worker]]
+        name = "C"
+        extends = "A"
+        start = "2s"
+    "#;
+    untitled(text, &[])
+}
+
 /// Returns the document of a client library's preset, with changes.
 pub fn preset(name: &str, changes: &[(&str, &str)]) -> Document {
     changed(explore::preset(name).unwrap(), changes)

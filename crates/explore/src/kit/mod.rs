@@ -14,6 +14,7 @@ pub(crate) mod protection;
 pub(crate) mod remedy_set;
 pub(crate) mod runner;
 pub(crate) mod search;
+pub(crate) mod shown_run;
 pub(crate) mod snapshots;
 pub(crate) mod strip;
 pub(crate) mod survey;

@@ -6,7 +6,7 @@ use explore::CellResult::{Fails, Holds, Unknown};
 use explore::{
     Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, LockTable, Purpose,
 };
-use fencepost_tests::documents::untitled;
+use fencepost_tests::documents::{leaders_that_outlast_the_scenario, untitled};
 use fencepost_tests::sweeps;
 use kernel::Span;
 use scenario::Data;
@@ -85,6 +85,17 @@ fn job(changes: &[(&str, &str)]) -> Document {
 const BLIND: (&str, &str) =
     ("worker.A.program", "[{ acquire = 'job' }, { work = '20s' }, { write = 'data' }, { release = 'job' }]");
 
+/// Returns true if the run of a cell shows another result than the cell.
+fn replays_otherwise(document: &Document, cell: &FixCell) -> bool {
+    let Some(changes) = &cell.changes else { return cell.result != Unknown };
+    let run = settled(&FixCell::run(document, changes).unwrap());
+    match cell.result {
+        Fails => !cell.failure.occurs_in(&run),
+        Holds => cell.failure.occurs_in(&run) || run.assessment.is_unsafe,
+        _ => false,
+    }
+}
+
 mod laws {
     use super::*;
 
@@ -97,18 +108,8 @@ mod laws {
             assert!(answer.table.rows.len() <= 7 && answer.table.is_filled(), "{name}");
             for row in &answer.table.rows {
                 for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
-                    let Some(changes) = &cell.changes else {
-                        assert_eq!(cell.result, Unknown, "{name}");
-                        continue;
-                    };
-                    let run = settled(&FixCell::run(&document, changes).unwrap());
-                    let is_wrong = match cell.result {
-                        Fails => !cell.failure.occurs_in(&run),
-                        Holds => cell.failure.occurs_in(&run) || run.assessment.is_unsafe,
-                        _ => false,
-                    };
                     failing += usize::from(cell.result == Fails);
-                    if is_wrong {
+                    if replays_otherwise(&document, cell) {
                         wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), column.name()));
                     }
                 }
@@ -143,7 +144,9 @@ mod laws {
                     let own = LockTable::new(&changed(&document, changes), &[LockTable::OWN], None).unwrap();
                     let mut search = own.rows[0].search(*fault);
                     while !search.advance(u64::MAX) {}
-                    if search.result().unwrap().data == Data::Damaged {
+                    let compared = search.result().unwrap();
+                    // Without a store, a run can be unsafe although it has no data.
+                    if compared.data == Data::Damaged || settled(&compared.run).assessment.is_unsafe {
                         wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), fault.name()));
                     }
                 }
@@ -185,6 +188,41 @@ fn a_fence_does_not_hold_if_a_short_crash_of_a_server_repeats_a_token() {
         assert_eq!((cell.result, cell.data), (Fails, Data::Damaged), "{:?}", answer.kinds(row));
         let run = FixCell::run(&document, cell.changes.as_ref().unwrap()).unwrap();
         assert_eq!(settled(&run).assessment.data, Data::Damaged);
+    }
+}
+
+/// Only a worker other than the first holder does this damage, or only a few starts do.
+#[test]
+fn a_cell_fails_if_its_damage_is_rare() {
+    for (story, faults) in [
+        ("sweeper-storm", &[LockFault::Pause][..]),
+        ("dynamodb-item", &[LockFault::Pause, LockFault::ClockJump]),
+    ] {
+        let document = document(story, &[]);
+        let answer = Answer::of(&document);
+        for fault in faults {
+            let cell = answer.cell(&answer.table.rows[0], FixColumn::Fault(*fault));
+            assert_eq!((cell.result, cell.failure), (Fails, Failure::Damage), "{story}, {fault:?}");
+            assert!(!replays_otherwise(&document, cell), "{story}, {fault:?}");
+        }
+    }
+}
+
+/// The runs end long after the scenario. That must neither raise `takeover_goal`, nor count the time after the last item.
+#[test]
+fn a_longer_run_shows_a_stuck_lock_only_if_its_cell_has_one() {
+    let document = leaders_that_outlast_the_scenario();
+    let answer = Answer::of(&document);
+    let marks: Vec<_> = answer.table.rows.iter().map(|row| answer.marks(row)).collect();
+    assert_eq!(marks, ["✗✗", "✓✗"]);
+    for row in &answer.table.rows {
+        for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
+            assert_eq!(
+                cell.failure == Failure::Stuck,
+                matches!(column, FixColumn::ThisRun | FixColumn::OwnFault)
+            );
+            assert!(!replays_otherwise(&document, cell), "{:?}, {}", answer.kinds(row), column.name());
+        }
     }
 }
 

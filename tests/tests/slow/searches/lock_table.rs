@@ -92,6 +92,15 @@ fn links_end_with_work_that_outlasts_the_scenario() {
 }
 
 #[test]
+fn a_link_that_runs_for_longer_keeps_the_goal_that_its_cell_has_missed() {
+    let own =
+        table(&fencepost_tests::documents::leaders_that_outlast_the_scenario(), &[LockTable::OWN], None);
+    let crash = cell(&own, LockTable::OWN, LockFault::Crash);
+    assert_eq!(crash.availability, Availability::Stuck);
+    assert_eq!(simulate(&crash.run.scenario().unwrap()).assessment.availability, Availability::Stuck);
+}
+
+#[test]
 fn without_a_fence_each_lock_has_its_known_weaknesses() {
     for (lock, faults) in [
         ("redis-replicated", &["pause", "delayed-write", "partition", "clock-jump", "server-failure"][..]),

@@ -110,7 +110,7 @@ impl Remedied {
             repeat = shown.repeat.as_deref().map(repeated_write);
             FixCell::of_shown(shown)
         };
-        let cell = match column {
+        let mut cell = match column {
             FixColumn::ThisRun => this_run(runner, goal, fix)?,
             FixColumn::OwnFault => self.own_fault(runner, goal, fix)?,
             FixColumn::Fault(fault) => {
@@ -120,6 +120,7 @@ impl Remedied {
                 of_shown(self.lock().map_or(Ok(None), |lock| lock.under_own_retry(runner))?)
             }
         };
+        cell.end_with_work(runner, subject, fix.map_or(&[], |fix| &fix.changes))?;
         let mut unchanged = None;
         if let Some(run) = &cell.failed
             && fix.is_some()

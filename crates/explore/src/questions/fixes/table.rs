@@ -5,10 +5,12 @@ use document::{Document, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
+use super::goal::Subject;
 use super::own_fault::Reach;
 use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
-use crate::kit::trial::change;
+use crate::kit::runner::{Runner, Step};
+use crate::kit::shown_run::{end_of_work, lasting_until};
 use crate::questions::locks::{LockFault, Shown};
 
 /// The remedies of a [`FixSearch`](super::FixSearch) against faults. It has no rows if there is nothing to repair.
@@ -89,6 +91,8 @@ pub struct FixCell {
     /// Changes of the examined document that give the run, with those of the remedy. `None` if no run was made.
     pub changes: Option<Vec<ValueChange>>,
     pub(super) judged: Option<Judged>,
+    /// The end of the holder's work, if the run is shown only up to there.
+    pub(super) end_of_work: Option<Span>,
     /// The entry for [`Fix::still_breaks`](super::Fix::still_breaks).
     pub(super) failed: Option<FailedRun>,
     pub(super) claims: Vec<Claim>,
@@ -119,6 +123,7 @@ impl FixCell {
             condition: String::new(),
             changes: None,
             judged: None,
+            end_of_work: None,
             failed: None,
             claims: Vec::new(),
             reach: None,
@@ -171,14 +176,34 @@ impl FixCell {
         Self { data: shown.data, claims: shown.claims, ..cell }
     }
 
+    /// Ends a run that does not fail with the holder's work, if a longer one would look stuck.
+    pub(super) fn end_with_work(
+        &mut self,
+        runner: &mut Runner,
+        subject: &Subject,
+        remedy: &[ValueChange],
+    ) -> Step<()> {
+        if let Some(judged) = self.judged
+            && self.result != CellResult::Fails
+            && !judged.ends_idle
+            && judged.end > SimTime::ZERO + subject.scenario.duration.0
+        {
+            let shown = || {
+                let changes = self.clone().finished(remedy, &subject.scenario).changes?;
+                Self::run(&subject.document, &changes)?.scenario().ok()
+            };
+            self.end_of_work = end_of_work(runner, &shown, judged.longest_idle)?;
+        }
+        Ok(())
+    }
+
     /// Puts the changes of the remedy first, and lets the run last until it has its result.
-    pub(super) fn finished(mut self, remedy: &[ValueChange], duration: Span) -> Self {
+    pub(super) fn finished(mut self, remedy: &[ValueChange], scenario: &Scenario) -> Self {
         if let Some((changes, judged)) = self.changes.as_mut().zip(self.judged) {
             changes.splice(..0, remedy.iter().cloned());
-            let end = judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_millis(1));
-            if end > duration {
-                changes.push(change("duration", end));
-            }
+            let settled = judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_millis(1));
+            let end = self.end_of_work.unwrap_or(settled);
+            changes.extend(lasting_until(scenario, end, self.failure == Failure::Stuck));
         }
         self
     }

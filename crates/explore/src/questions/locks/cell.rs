@@ -11,8 +11,9 @@ use crate::kit::catalogue::{Lengths, RESTART};
 use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
 use crate::kit::labels::faults;
 use crate::kit::outcome::Failure;
+use crate::kit::shown_run::lasting_until;
 use crate::kit::timed_fault::span;
-use crate::kit::trial::{change, changed};
+use crate::kit::trial::changed;
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]
@@ -49,8 +50,9 @@ pub struct Cell {
 /// Returns the document of a run. It lasts until the end of the sample.
 pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
     let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
-    let duration = change("duration", span(sample.end).max(calm.scenario().ok()?.duration.0));
-    let mut document = changed(&sample.fault.alone_in(&calm, sample.at)?.0, &[duration])?;
+    let is_stuck = sample.badness.availability == Availability::Stuck;
+    let lasting = lasting_until(&calm.scenario().ok()?, span(sample.end), is_stuck);
+    let mut document = changed(&sample.fault.alone_in(&calm, sample.at)?.0, &lasting)?;
     document
         .set("title", &format!("{}: {}", row.title(), faults::clause(&sample.fault, sample.role)))
         .ok()?;

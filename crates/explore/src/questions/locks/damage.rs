@@ -61,9 +61,12 @@ impl OwnLock {
     pub(crate) fn of(document: &Document) -> Option<Self> {
         let LockTable { setup, mut rows } = LockTable::new(document, &[LockTable::OWN], None).ok()?;
         let row = rows.pop()?;
-        let (mut surveys, _) = Surveys::of(&row)?;
-        let budget =
-            if surveys.measure() > RUN_STEPS_MAX { Work::runs(FEW_RUNS) } else { Work::steps(u64::MAX) };
+        let (surveys, _) = Surveys::of(&row)?;
+        let budget = if surveys.settled_steps() > RUN_STEPS_MAX {
+            Work::runs(FEW_RUNS)
+        } else {
+            Work::steps(u64::MAX)
+        };
         let mut rival = Vec::new();
         if row.has_added_rival {
             rival.push(ValueChange { path: "worker".to_owned(), value: row.document.get("worker")? });

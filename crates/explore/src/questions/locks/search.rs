@@ -2,12 +2,12 @@
 //!
 //! A [tour](crate::kit::tour) of the column's faults gives the idle times. Unless it finds damage, the
 //! [probes](crate::kit::probe) try other lengths, and the holder is hit together with a server.
-//! The user's own lock then gets all other faults of that kind. The table of remedies asks only for the [first damage](Wanted),
-//! and takes fewer starts unless the data depend on the timing.
+//! The user's own lock then gets all other faults of that kind. The table of remedies tries at least the same starts, so that the two
+//! tables agree, but it stops at the [first damage](Wanted).
 
 use std::sync::{Arc, OnceLock};
 
-use document::model::{FaultKind, Scenario, Store};
+use document::model::{FaultKind, Scenario};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged, Trial};
 use serde_json::Value;
@@ -23,6 +23,7 @@ use crate::kit::new_fault::Form;
 use crate::kit::probe::{Depth, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
+use crate::kit::shown_run::end_of_work;
 use crate::kit::survey::{Hit, Survey};
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::tour::{During, Tour, Visit};
@@ -40,17 +41,6 @@ const OWN_COST: u64 = 1_000_000;
 /// Most work for a cell of the user's own lock, whose runs can have any length.
 const OWN_CELL: Work = Work::steps(15_000_000);
 
-/// Steps that each stage of the search for the first damage should take. Short runs get more starts than the least number.
-const DAMAGE_COST: u64 = 120_000;
-/// Least and most starts of the column's own faults in that search, all together.
-const DAMAGE_RUNS: (u64, u64) = (12, 24);
-/// The same for each fault of a further holder, of a holder with a server, and of any other process.
-const FURTHER_STARTS: (u64, u64) = (2, 8);
-const DAMAGE_JOINT_STARTS: (u64, u64) = (4, JOINT_STARTS);
-const OTHER_STARTS: (u64, u64) = (3, 8);
-/// Number of starts of each fault of the servers that show if the lock service can lose a grant.
-const LOSS_STARTS: u64 = 4;
-
 /// The answer that the search of a column must give.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Wanted {
@@ -66,8 +56,6 @@ pub(super) struct Surveys {
     /// Of the row without repeated writes.
     survey: Survey,
     pub(super) scenario: Scenario,
-    /// Steps of a run, by which the search for the first damage chooses its number of starts.
-    measured_steps: u64,
     /// Of the row as it is. Only the user's own lock needs it.
     as_it_is: OnceLock<Option<Survey>>,
 }
@@ -77,17 +65,13 @@ impl Surveys {
     pub(super) fn of(row: &LockRow) -> Option<(Self, Work)> {
         let (document, scenario) = (row.without_repeats()?, row.document.scenario().ok()?);
         let (survey, work) = Survey::of(&document, Some(lengths(row, &scenario)))?;
-        let measured_steps = survey.steps;
-        survey
-            .is_granted
-            .then(|| (Self { survey, scenario, measured_steps, as_it_is: OnceLock::new() }, work))
+        survey.is_granted.then(|| (Self { survey, scenario, as_it_is: OnceLock::new() }, work))
     }
 
-    /// Takes the steps of a run from one that has settled, which can be many times as long as the scenario. Returns them.
-    pub(super) fn measure(&mut self) -> u64 {
+    /// Returns the steps of a run that settles, which can be many times as long as the scenario. Takes one simulation.
+    pub(super) fn settled_steps(&self) -> u64 {
         let settled = self.survey.calm.scenario().map_or(0, |calm| Trial::new(&calm).settle().steps);
-        self.measured_steps = self.survey.steps.max(Work::of_run(settled).steps);
-        self.measured_steps
+        self.survey.steps.max(Work::of_run(settled).steps)
     }
 
     /// The first call takes one simulation.
@@ -151,8 +135,7 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     let surveys = runner.ask(&|| Surveys::of(row).map(|(surveys, work)| (Arc::new(surveys), work)))?;
     let Some(surveys) = surveys else { return Ok(None) };
     let mut column = Column::new(row, &surveys, fault, Wanted::WorstRuns);
-    let budget = if row.is_own() { OWN_CELL } else { Work::steps(u64::MAX) };
-    runner.within(budget, |runner| column.search(runner))?;
+    column.search(runner)?;
     if let Some(found) = &mut column.found
         && row.is_own()
     {
@@ -162,15 +145,13 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     Ok(column.found)
 }
 
-/// Ends the document of a harmless run with the holder's work, if that outlasts the scenario and has no release after it.
-/// The search does not take the time after it for a stuck lock, but a run of a longer document would.
+/// Ends the document of a harmless run with the holder's work, if a longer one would look stuck.
 fn end_with_work(runner: &mut Runner, row: &LockRow, sample: &mut Sample) -> Step<()> {
-    if sample.badness.harm == Harm::None
-        && let Some(shown) = runner.judge(&|| document_of(row, sample)?.scenario().ok())?
-        && shown.ends_idle
-        && shown.longest_idle > sample.badness.idle.length
-    {
-        sample.end = steps(shown.end.since(SimTime::ZERO + shown.longest_idle));
+    if sample.badness.harm == Harm::None {
+        let shown = || document_of(row, sample)?.scenario().ok();
+        if let Some(end) = end_of_work(runner, &shown, sample.badness.idle.length)? {
+            sample.end = steps(end);
+        }
     }
     Ok(())
 }
@@ -209,15 +190,15 @@ impl<'a> Column<'a> {
     }
 
     pub(super) fn search(&mut self, runner: &mut Runner) -> Step<()> {
+        let budget = if self.row.is_own() { OWN_CELL } else { Work::steps(u64::MAX) };
+        runner.within(budget, |runner| self.try_stages(runner))
+    }
+
+    fn try_stages(&mut self, runner: &mut Runner) -> Step<()> {
         let begun = runner.spent;
-        match self.wanted {
-            Wanted::WorstRuns => {
-                self.find_idlest(runner, Self::common)?;
-                if self.row.is_own() {
-                    self.find_idlest(runner, Self::of_further_holders)?;
-                }
-            }
-            Wanted::FirstDamage => self.find_damage(runner)?,
+        self.visit(runner, Self::common)?;
+        if self.row.is_own() && !self.is_over() {
+            self.visit(runner, Self::of_further_holders)?;
         }
         if !self.is_decided() {
             self.probe(runner)?;
@@ -227,9 +208,6 @@ impl<'a> Column<'a> {
         }
         if !self.is_decided() && self.row.is_own() {
             self.try_all_targets(runner)?;
-        }
-        if self.wanted == Wanted::FirstDamage && self.seems_safe() && self.depends_on_timing(runner)? {
-            self.confirm(runner)?;
         }
         if let Some(found) = &mut self.found {
             found.runs = runner.spent.runs - begun.runs;
@@ -251,42 +229,9 @@ impl<'a> Column<'a> {
         }
     }
 
-    fn seems_safe(&self) -> bool {
-        !self.is_decided() && self.found.as_ref().is_some_and(|found| !found.worst.badness.is_at_risk)
-    }
-
-    /// Returns true if a start within a few milliseconds can do damage, because a store cannot tell two holders apart: it checks
-    /// nothing, or the servers can forget a grant and issue its token again.
-    fn depends_on_timing(&self, runner: &mut Runner) -> Step<bool> {
-        let Surveys { survey, scenario, .. } = self.surveys;
-        if scenario.store.iter().any(Store::checks_nothing) {
-            return Ok(true);
-        }
-        if !LockFault::OF_SERVERS.contains(&self.fault) {
-            return Ok(false);
-        }
-        let faults =
-            || LockFault::OF_SERVERS.map(|fault| fault.common(survey, scenario.lock.has_failover())).concat();
-        let mut tour = Tour::new(runner, &survey.calm, &faults, During::Hold)?;
-        for _ in 0..LOSS_STARTS * tour.count() {
-            let Some(visit) = tour.next(runner)? else { break };
-            if visit.judged.verdict.lost_acks > 0 {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Adds the worst run of the search that the table of locks makes, so that the two tables agree.
-    fn confirm(&mut self, runner: &mut Runner) -> Step<()> {
-        let mut whole = Self::new(self.row, self.surveys, self.fault, Wanted::WorstRuns);
-        whole.search(runner)?;
-        self.repeat = self.repeat.take().or(whole.repeat);
-        if let Some((found, judged)) = whole.found.zip(whole.worst_run) {
-            let Sample { fault, role, at, repeats_writes, .. } = found.worst;
-            self.add_if_worse(Hit { fault, role, at, judged }, repeats_writes);
-        }
-        Ok(())
+    /// Returns true if no further run can change anything that is wanted.
+    fn is_over(&self) -> bool {
+        self.wanted == Wanted::FirstDamage && self.found.is_some() && self.is_decided()
     }
 
     const fn survey(&self) -> &'a Survey {
@@ -301,57 +246,33 @@ impl<'a> Column<'a> {
         self.common().iter().flat_map(|entry| of_further_holders(entry, self.survey())).collect()
     }
 
-    fn tour(&self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<Tour> {
-        Tour::new(runner, &self.survey().calm, &|| faults(self), During::Hold)
-    }
-
-    /// Returns the number of starts for each of `faults` that fits a cost.
-    fn starts(&self, cost: u64, faults: u64, (least, most): (u64, u64)) -> u64 {
-        let steps = match self.wanted {
-            Wanted::WorstRuns => self.survey().steps,
-            Wanted::FirstDamage => self.surveys.measured_steps,
-        };
-        (cost / (faults * steps).max(1)).clamp(least, most)
-    }
-
-    fn find_damage(&mut self, runner: &mut Runner) -> Step<()> {
-        let common = self.tour(runner, Self::common)?;
-        let runs = self.starts(DAMAGE_COST, 1, DAMAGE_RUNS).max(2 * common.count());
-        self.visit(runner, common, runs)?;
-        if self.is_decided() {
-            return Ok(());
-        }
-        let further = self.tour(runner, Self::of_further_holders)?;
-        let runs = further.count() * self.starts(DAMAGE_COST / 2, further.count(), FURTHER_STARTS);
-        self.visit(runner, further, runs)
-    }
-
-    fn visit(&mut self, runner: &mut Runner, mut tour: Tour, runs: u64) -> Step<()> {
-        for _ in 0..runs {
-            let Some(visit) = tour.next(runner)? else { break };
-            self.add(&tour, &visit);
-            if self.is_decided() {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    fn find_idlest(&mut self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<()> {
-        let mut tour = self.tour(runner, faults)?;
+    /// Runs faults at their listed starts, and then between them.
+    fn visit(&mut self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<()> {
+        let mut tour = Tour::new(runner, &self.survey().calm, &|| faults(self), During::Hold)?;
         let runs = (RUNS_PER_FAULT * tour.count()).clamp(RUNS_MIN.0, RUNS_MIN.1);
         let least = runner.spent.plus(Work { runs, steps: COST });
         while runner.spent.runs < least.runs || runner.spent.steps < least.steps {
             let Some(visit) = tour.next(runner)? else { break };
             self.add(&tour, &visit);
-            let Visit { at, judged, region, .. } = visit;
-            let longest = self.found.as_ref().map_or(Span::ZERO, |found| found.idlest.badness.idle.length);
-            let is_idler_at_an_end = region.extremes(judged.longest_idle).1.as_micros() > longest.as_micros();
-            if is_idler_at_an_end && !judged.ends_idle {
-                for end in [at + span(region.after), at.saturating_sub(span(region.before))] {
-                    if let Some(other) = tour.again(runner, &visit, end)? {
-                        self.add(&tour, &other);
-                    }
+            if self.is_over() {
+                break;
+            }
+            if self.wanted == Wanted::WorstRuns {
+                self.find_idlest(runner, &tour, &visit)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs both ends of a visit's region, if nobody may work there for longer than in any run so far.
+    fn find_idlest(&mut self, runner: &mut Runner, tour: &Tour, visit: &Visit) -> Step<()> {
+        let Visit { at, judged, region, .. } = *visit;
+        let longest = self.found.as_ref().map_or(Span::ZERO, |found| found.idlest.badness.idle.length);
+        let is_idler_at_an_end = region.extremes(judged.longest_idle).1.as_micros() > longest.as_micros();
+        if is_idler_at_an_end && !judged.ends_idle {
+            for end in [at + span(region.after), at.saturating_sub(span(region.before))] {
+                if let Some(other) = tour.again(runner, visit, end)? {
+                    self.add(tour, &other);
                 }
             }
         }
@@ -368,11 +289,7 @@ impl<'a> Column<'a> {
         };
         let mut tour =
             Tour::new(runner, &self.survey().calm, &|| self.survey().chosen(&is_chosen), During::Scenario)?;
-        let starts = match self.wanted {
-            Wanted::WorstRuns => JOINT_STARTS,
-            Wanted::FirstDamage => self.starts(DAMAGE_COST, tour.count(), DAMAGE_JOINT_STARTS),
-        };
-        for _ in 0..starts * tour.count() {
+        for _ in 0..JOINT_STARTS * tour.count() {
             let Some(visit) = tour.next(runner)? else { break };
             self.add_if_worse(Hit::of(tour.entry(&visit), visit.at, visit.judged), false);
             if self.is_decided() {
@@ -383,13 +300,12 @@ impl<'a> Column<'a> {
     }
 
     fn probe(&mut self, runner: &mut Runner) -> Step<()> {
-        let is_thorough = self.row.is_own() && self.wanted == Wanted::WorstRuns;
         let is_probed = |entry: &Entry| {
             let has_lengths = matches!(
                 entry.fault.form,
                 Form::Pause | Form::PauseBeforeSend | Form::CUT_OFF | Form::Delay(..)
             );
-            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && is_thorough);
+            let is_target = entry.role == Role::Holder || (entry.role == Role::Worker && self.row.is_own());
             has_lengths && is_target && entry.is_long && self.fault.includes(entry)
         };
         let probes = runner.ask(&|| {
@@ -400,7 +316,7 @@ impl<'a> Column<'a> {
             ))
         })?;
         let probes = probes.unwrap_or_default();
-        let depth = if is_thorough { Depth::MORE_STARTS } else { Depth::QUICK };
+        let depth = if self.row.is_own() { Depth::MORE_STARTS } else { Depth::QUICK };
         if let Some((probe, (at, size))) = first_damage(runner, probes.iter(), depth)?
             && let Some(hit) = self.survey().hit(runner, &probe.entry, at, span(size))?
         {
@@ -414,10 +330,7 @@ impl<'a> Column<'a> {
         let Some(survey) = self.surveys.as_it_is(self.row) else { return Ok(()) };
         let is_of_kind = |entry: &Entry| self.fault.includes(entry);
         let count = survey.entries.iter().filter(|entry| is_of_kind(entry)).count() as u64;
-        let starts = match self.wanted {
-            Wanted::WorstRuns => self.starts(OWN_COST, count, OWN_STARTS),
-            Wanted::FirstDamage => self.starts(DAMAGE_COST, count, OTHER_STARTS),
-        };
+        let starts = (OWN_COST / (count * self.survey().steps).max(1)).clamp(OWN_STARTS.0, OWN_STARTS.1);
         let damage = survey.damage(runner, &is_of_kind, starts)?;
         self.repeat = damage.repeat;
         if let Some(hit) = damage.flaw {

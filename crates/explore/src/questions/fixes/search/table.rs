@@ -18,7 +18,7 @@ use crate::questions::fixes::{
 use crate::questions::locks::LockFault;
 
 const PAUSE: FixColumn = FixColumn::Fault(LockFault::Pause);
-/// Parts of the budget that one cell may take.
+/// Parts of the budget that one cell may take, unless it has the budget of `compare`.
 const CELL_SHARES: u64 = 5;
 
 impl FixSearch {
@@ -59,7 +59,7 @@ impl FixSearch {
         let remedy = fix.map_or(&[][..], |fix| &fix.changes);
         let cell = |column: &FixColumn| {
             let cell = cells.cell(*column, columns, fix, &self.cells)?;
-            Some(cell.finished(remedy, self.subject.scenario.duration.0))
+            Some(cell.finished(remedy, &self.subject.scenario))
         };
         FixTableRow {
             fix: cells.tried,
@@ -180,7 +180,7 @@ impl FixSearch {
     fn vary_with(&mut self, index: usize, fix: Fix) {
         let row = self.add_row(Some(index));
         if self.order().purpose(&fix) == Purpose::Protect {
-            self.add_cell(row, PAUSE, self.budget / CELL_SHARES);
+            self.add_cell(row, PAUSE, self.cell_budget(PAUSE));
         }
         let (subject, first, failure) =
             (self.subject.clone(), self.goals[0].clone(), self.goals[fix.repairs].run.failure);
@@ -263,6 +263,15 @@ impl FixSearch {
         open
     }
 
+    /// The search of `compare` has a budget of its own. With less, a cell would be unknown that `compare` can decide.
+    const fn cell_budget(&self, column: FixColumn) -> u64 {
+        if matches!(column, FixColumn::Fault(_)) && !self.is_budget_strict {
+            u64::MAX
+        } else {
+            self.budget / CELL_SHARES
+        }
+    }
+
     pub(super) fn left_with_table(&self) -> u64 {
         self.left(100).saturating_sub(self.table_steps)
     }
@@ -273,13 +282,14 @@ impl FixSearch {
         let Some(next) = open.chunk_by(|one, next| one.1 == next.1).next() else {
             return self.start_prices();
         };
-        let mut budget = self.budget / CELL_SHARES;
+        let (_, column) = next[0];
+        let mut budget = self.cell_budget(column);
         if self.is_budget_strict {
             // Cells that fail leave most of their share.
             budget = budget.min(2 * self.left_with_table() / open.len() as u64).max(1);
         }
-        for (row, column) in next {
-            self.add_cell(*row, *column, budget);
+        for (row, _) in next {
+            self.add_cell(*row, column, budget);
         }
         Round::Cells
     }
