@@ -1,5 +1,8 @@
 //! Writes a test for each document in `scenarios`, because a test in a browser cannot read a folder.
 
+#[path = "src/folders.rs"]
+mod folders;
+
 use std::collections::BTreeSet;
 use std::error::Error;
 use std::fmt::Write as _;
@@ -29,15 +32,11 @@ fn main() -> Result<(), Box<dyn Error>> {
 /// Returns the documents in a folder and its subfolders, without hidden files.
 fn documents(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     let mut found = BTreeSet::new();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().to_ascii_lowercase());
-        if name.starts_with('.') {
-            continue;
-        }
+    for path in folders::entries(folder)? {
+        let extension = path.extension().unwrap_or_default().to_ascii_lowercase();
         if path.is_dir() {
             found.extend(documents(&path)?);
-        } else if matches!(name.rsplit('.').next(), Some("toml" | "json")) {
+        } else if extension == "toml" || extension == "json" {
             found.insert(path);
         }
     }
