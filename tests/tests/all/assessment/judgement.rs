@@ -83,6 +83,45 @@ fn a_holder_that_waits_for_its_store_does_not_work() {
     assert!(run.headline.because.contains("partition"), "{:?}", run.headline);
 }
 
+/// A's write leaves at 1 s, and arrives half a second later.
+const NO_TIMEOUT: &str = r#"
+duration = "60s"
+lock = { kind = "redis" }
+network = { link = [{ from = "workers", to = "stores", delay = "500ms" }] }
+store = [{ name = "db", kind = "unfenced" }]
+fault = [{ id = "f", kind = "crash", on = "db", at = "500ms", for = "40s" }]
+worker = [
+  { name = "A", store_timeout = "10000h", program = [{ acquire = "x" }, { work = "1s" }, { write = "db" }, { work = "1s" }, { release = "x" }] },
+  { name = "B", start = "100ms", program = [{ acquire = "x" }, { work = "1s" }, { release = "x" }] },
+]"#;
+
+#[test]
+fn a_holder_without_a_timeout_does_not_work_while_its_store_owes_a_reply() {
+    // A store that was down has lost the write, so the wait has no end.
+    for (kind, idle_secs) in
+        [("crash", 58..60), ("power-off", 58..60), ("pause", 39..42), ("suspend", 39..42)]
+    {
+        let idle = |at| {
+            let document = document(NO_TIMEOUT, &[("fault.f.kind", kind), ("fault.f.at", at)]);
+            let judged = scenario::Trial::new(&document.scenario().unwrap()).judge();
+            (judged.assessment.availability, judged.longest_idle.as_micros() / 1_000_000)
+        };
+        for (availability, secs) in [idle("500ms"), idle("1200ms")] {
+            assert!(availability == Availability::Stuck && idle_secs.contains(&secs), "{kind}: {secs} s");
+        }
+        assert_eq!(idle("1700ms"), (Availability::Ok, 0), "{kind}: the reply has left");
+    }
+}
+
+#[test]
+fn a_write_that_the_network_duplicates_during_a_wait_is_no_retry() {
+    let faults = r#"[{ id = "f", kind = "pause", on = "db", at = "500ms", for = "5s" },
+        { id = "d", kind = "duplicate", from = "A", to = "db", at = "0s", for = "5s", chance = "100%" }]"#;
+    let run = run(NO_TIMEOUT, &[("fault", faults)]);
+    assert_eq!((run.facts.store_waits.len(), run.facts.writes.len()), (1, 2));
+    assert!(run.facts.writes.iter().all(|write| !run.facts.follows_timeout(write)));
+}
+
 #[test]
 fn a_lost_lock_has_the_same_causes_with_and_without_a_store() {
     let once = ("worker.A.renew.max_failures", "1");

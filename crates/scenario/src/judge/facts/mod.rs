@@ -130,7 +130,7 @@ impl Facts {
 
     /// Returns true if a worker has sent a write again for lack of an answer, although its store had accepted the first.
     pub fn follows_timeout(&self, write: &Write) -> bool {
-        self.store_waits.iter().any(|wait| {
+        self.store_waits.iter().filter(|wait| wait.is_repeated).any(|wait| {
             let is_in_wait = |sent: &Write| {
                 (sent.worker, sent.store) == (wait.worker, wait.store)
                     && wait.from <= sent.sent

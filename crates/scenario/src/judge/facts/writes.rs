@@ -76,7 +76,8 @@ pub struct SentWrite {
     pub record: RecordId,
 }
 
-/// Time in which a worker repeated a request, because its store did not answer or was not ready, or waited for a lost message.
+/// Time in which a worker repeated a request, because its store did not answer or was not ready, or waited for a lost message or
+/// for a store that is paused or down.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct StoreWait {
@@ -86,6 +87,8 @@ pub struct StoreWait {
     pub from: SimTime,
     /// End of the wait; `None` if it lasts until the end of the simulation.
     pub until: Option<SimTime>,
+    /// True if the worker has sent its request again.
+    pub(crate) is_repeated: bool,
 }
 
 /// Entry of a store that had expired when a write needed it.

@@ -31,6 +31,9 @@ impl Fold<'_> {
                 let instant = kind.is_instant() || event.phase == Phase::Skipped;
                 let until = instant.then_some(at);
                 self.facts.blocks.push(Block { fault: event.fault, target, from: at, until, record: id });
+                if kind.stops_processes() {
+                    self.wait_for_stopped_stores(at);
+                }
                 if kind.is_crash() {
                     for &process in event.processes.iter() {
                         self.process_crashed(id, at, process);

@@ -201,7 +201,7 @@ impl Fold<'_> {
                 );
             }
             RecordKind::Sent { to, msg: Msg::Store(msg), delivery } => {
-                self.store_message_is_sent(record.process, *to, msg, *delivery)
+                self.store_message_is_sent(record, *to, msg, *delivery)
             }
             RecordKind::Sent { .. } | RecordKind::Dropped | RecordKind::Persisted(_) => {}
         }
