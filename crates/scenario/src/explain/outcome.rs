@@ -253,9 +253,24 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
 }
 
 impl<'a> Explainer<'a> {
-    /// Returns the grant after that of the subject, unless it came after the outcome.
+    /// Returns the grant after that of the subject, unless it came after the outcome. One that neither ended the subject's
+    /// lease nor reached its worker gives way to the next one that did.
     pub(crate) fn successor(&self) -> Option<&'a Lease> {
-        self.next_lease().filter(|next| next.granted <= self.subject.at)
+        let is_in_time = |next: &&Lease| next.granted <= self.subject.at;
+        let next = self.next_lease().filter(is_in_time)?;
+        if self.subject.lease?.end(next.granted).is_some() {
+            return Some(next);
+        }
+        Some(self.next_known_lease().filter(is_in_time).unwrap_or(next))
+    }
+
+    /// Returns the first grant after the subject's of which its worker learned.
+    pub(crate) fn next_known_lease(&self) -> Option<&'a Lease> {
+        let own = self.subject.lease?;
+        self.facts
+            .leases
+            .iter()
+            .find(|next| next.lock == own.lock && next.record > own.record && next.is_known_to_holder())
     }
 
     /// Returns the grant after that of the subject.

@@ -144,6 +144,7 @@ fn the_sentences_are_those_of_the_golden_file() {
     let names = ["never-reads", "slow-promotion", "dropped-update", "deposed-reader", "grant-not-known-yet"];
     let mut runs = Vec::from(names.map(|name| run(&input(name, &[]))));
     let crash = "[{ id = 'f', kind = 'crash', on = 'db', at = '3.1s', for = '1s' }]";
+    let instead = |name, fault| run(&document(name, &[("fault", &format!("[{{ id = 'f', {fault} }}]"))]));
     let minimum_hold = [
         ("fault", "[]"),
         ("lock.kind", "postgres-row"),
@@ -160,6 +161,15 @@ fn the_sentences_are_those_of_the_golden_file() {
         story("message-processed-twice", &["kind = 'pause', on = 'A', at = '22.5s', for = '80s'"]),
         run(&document("two-leaders", &[("fault.cut.for", "800ms")])),
         story("advisory-connection", &["kind = 'failover', at = '6s'"]),
+        // The release comes after the end of the lease, or does not arrive.
+        story("lost-token", &["kind = 'partition', from = 'n2', to = 'others', at = '2s'"]),
+        instead("early-expiry", "kind = 'partition', from = 'n1', to = 'others', at = '13.8s', for = '9.8s'"),
+        // The holder never renews, or renews before the restart of its lease matters.
+        instead("early-expiry", "kind = 'pause', on = 'billing', at = '13.6s', for = '5.3s'"),
+        story("etcd-line", &["kind = 'partition', from = 'n1', to = 'others', at = '12.8s'"]),
+        // A token is repeated in a run that ends too early, or after a grant that nobody has used.
+        story("failover", &["kind = 'crash', on = 'W1', at = '6.4s', for = '2.1s'"]),
+        story("lost-token", &["kind = 'pause', on = 'n1', at = '0.9s', for = '6.1s'"]),
     ]);
     let section = |run: &Run| format!("# {}\n{}{}\n", run.scenario.title, text_of(run), run.headline.text());
     let sections: Vec<String> = runs.iter().map(section).collect();

@@ -8,7 +8,7 @@ use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
 use crate::explain::wait::Stop;
 use crate::judge::assessment::minimum_hold;
-use crate::judge::facts::{Ending, Lease, Loss, Write};
+use crate::judge::facts::{Belief, Ending, Lease, Loss, Write};
 use crate::judge::verdict::LostBy;
 
 /// Two events are one step if the time between them is at most this part of the whole case.
@@ -185,15 +185,6 @@ impl<'a> Steps<'a> {
 }
 
 impl<'a> Explainer<'a> {
-    /// Returns the first grant after the subject's of which its worker learned.
-    fn next_known_lease(&self) -> Option<&'a Lease> {
-        let own = self.subject.lease?;
-        self.facts
-            .leases
-            .iter()
-            .find(|next| next.lock == own.lock && next.record > own.record && next.is_known_to_holder())
-    }
-
     /// Returns the next grant, unless it is the event that ended the subject's.
     fn takeover(&self) -> Option<(Fact<'a>, &'a Lease)> {
         let (before, next) = (self.subject.lease?, self.successor()?);
@@ -221,18 +212,23 @@ impl<'a> Explainer<'a> {
         let own =
             beliefs.rfind(|own| own.worker == first.worker && own.lock == *lock && own.from <= first.sent)?;
         let (at, _) = own.ended.filter(|(at, why)| *why == Loss::Released && *at <= write.at)?;
-        let has_failed = self.facts.lease_of(own).is_some_and(|lease| {
-            lease.ended.is_some_and(|(ended, ending)| ending != Ending::Released && at < ended)
-                && self.facts.acknowledged_late(lock).is_none()
-                && minimum_hold(self.activity, self.scenario, lease).is_none()
-        });
-        let event = if has_failed && first.sent <= at {
+        let event = if self.has_failed_release(own) && first.sent <= at {
             let is_down = |server| Stop::of(self.assessor, server, at) == Some(Stop::Down);
             Event::ReleaseFailed { was_down: self.topology.only_server().is_some_and(is_down) }
         } else {
             Event::ReleasedEarly { write: (at < first.sent).then_some(first.sent) }
         };
         Some(Fact { at, process: first.worker, event })
+    }
+
+    /// Returns true if a holder has released its lock in time, and that did not end its lease.
+    pub(crate) fn has_failed_release(&self, belief: &Belief) -> bool {
+        let (Some((at, Loss::Released)), Some(lease)) = (belief.ended, self.facts.lease_of(belief)) else {
+            return false;
+        };
+        lease.ended.is_some_and(|(ended, ending)| ending != Ending::Released && at < ended)
+            && self.facts.acknowledged_late(&belief.lock).is_none()
+            && minimum_hold(self.activity, self.scenario, lease).is_none()
     }
 
     /// Returns how a holder came to give up a grant that had not ended.

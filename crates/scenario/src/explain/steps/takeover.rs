@@ -1,15 +1,31 @@
 //! Completes the step of the next grant, once all other steps are known.
 
-use kernel::Span;
+use document::model::Lock;
+use kernel::{SimTime, Span};
 
 use super::{Event, Fact, Rank, STEPS_MAX, Step, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::Idle;
+use crate::judge::facts::Loss;
 
 /// A grant that comes later than this after the end of a lease needs a reason.
 const NOTABLE_DELAY: Span = Span::from_secs(2);
+
+impl Explainer<'_> {
+    /// Returns true if a grant at this time came soon after the subject's release, although its lease had ended before. A
+    /// server that has not noticed that end keeps the lock until the release. An acknowledgement frees no message.
+    pub(crate) fn follows_late_release(&self, granted: SimTime) -> bool {
+        let (Some(lease), Some(hold)) = (self.subject.lease, self.subject.hold) else { return false };
+        let (Some((ended, _)), Some((released, Loss::Released))) = (lease.end(granted), hold.belief.ended)
+        else {
+            return false;
+        };
+        let is_queue = matches!(self.scenario.lock, Lock::MessageQueue(_));
+        !is_queue && ended < released && (released..=released + NOTABLE_DELAY).contains(&granted)
+    }
+}
 
 impl Steps<'_> {
     /// Adds to the next grant what delayed it, if it came long after the end of the subject's lease.
@@ -22,7 +38,7 @@ impl Steps<'_> {
         let (Some(grant), Some(lease)) = (grant, subject.lease) else { return };
         let Some((from, _)) = lease.end(grant.fact.at) else { return };
         let idle = Idle { lock: &lease.lock, from, until: grant.fact.at };
-        if !is_told && idle.length() > NOTABLE_DELAY {
+        if !is_told && idle.length() > NOTABLE_DELAY && !self.explainer.follows_late_release(grant.fact.at) {
             grant.delay = Wait::of(assessor, idle, trace).main_reason().map(|reason| (idle, reason));
         }
     }

@@ -13,6 +13,7 @@ use kernel::{ProcessId, SimTime};
 use super::Narrator;
 use crate::explain::account::Account;
 use crate::explain::candidates::{Candidate, Cause};
+use crate::explain::clock_use::renews;
 use crate::explain::outcome::Outcome;
 use crate::explain::overlaps::first_concurrent_work;
 use crate::explain::steps::{Event, Fact, Step};
@@ -42,14 +43,16 @@ impl<'a> Narrator<'a> {
         let mut line =
             Line { narrator: self, run, attribution, steps, faults: Vec::new(), causes: Vec::new() };
         let first = run.findings.first();
-        if first.gives_way_to_open_end(run.assessment) && run.assessor.overlap_of_runs(first).is_none() {
+        let is_open =
+            first.gives_way_to_open_end(run.assessment) && run.assessor.overlap_of_runs(first).is_none();
+        if is_open && !first.is_anomaly() {
             let sentence = line.open_end().as_ref().map(Phrase::sentence).unwrap_or_default();
             return CauseLine { text: sentence.clone(), sentence };
         }
         let is_abandoned = matches!(run.outcome, Outcome::Abandoned(_)) && line.missing_lock().is_none();
         let until_end =
             account.wait.as_ref().filter(|wait| is_abandoned && wait.idle.until == run.activity.end);
-        let clauses = match (account.wait_of_headline(), until_end) {
+        let mut clauses = match (account.wait_of_headline(), until_end) {
             (Some(wait), _) => Vec::from_iter(line.wait(wait)),
             (None, Some(wait)) => Vec::from_iter(
                 line.wait(wait)
@@ -57,6 +60,9 @@ impl<'a> Narrator<'a> {
             ),
             (None, None) => line.events(),
         };
+        if is_open {
+            clauses.extend(run.assessor.unsettled_text());
+        }
         let mut sentences: Vec<String> = clauses.iter().map(Phrase::sentence).collect();
         let joined = clauses.into_iter().reduce(|all, next| all.join("; ", &next));
         let room = LINE_MAX.saturating_sub(sentences.join(" ").len());
@@ -289,6 +295,9 @@ impl<'a> Line<'a> {
         let text = match lost_by_in_words(run.scenario, by) {
             LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
             LostBy::Holder(Loss::LeaseGone) => Phrase::of(name, "renewal was refused"),
+            LostBy::Holder(Loss::StopTime | Loss::Expired) if !renews(run.assessor, worker) => {
+                Phrase::of(name, "time was up")
+            }
             LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
                 Phrase::by(name, if has_renewed_since { "could not renew in time" } else { "got no renewal" })
             }
@@ -525,14 +534,15 @@ impl<'a> Line<'a> {
             return None;
         }
         let name = self.run.name(next.worker);
-        match own.end(next.granted)? {
-            (_, Ending::Released) => Some(Phrase::by(
-                name,
-                format!("got the lock after {} had released it", self.run.name(own.worker)),
-            )),
-            (_, Ending::Replaced) => None,
-            _ => Some(Phrase::by(name, "took over")),
+        let (_, ending) = own.end(next.granted)?;
+        let holder = self.run.name(own.worker);
+        if ending == Ending::Released || self.run.follows_late_release(next.granted) {
+            return Some(Phrase::by(name, format!("got the lock after {holder} had released it")));
         }
+        if self.run.subject.hold.is_some_and(|hold| self.run.has_failed_release(hold.belief)) {
+            return Some(Phrase::by(name, format!("got the lock after {holder} had tried to release it")));
+        }
+        (ending != Ending::Replaced).then(|| Phrase::by(name, "took over"))
     }
 
     /// Says that the grant `next` has no higher token than the `grant` of an `earlier` time. Names a restart of its server in

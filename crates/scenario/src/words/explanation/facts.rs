@@ -66,11 +66,11 @@ impl Narrator<'_> {
                 } else if before.end(next.granted).is_none() {
                     format!("at {at} while {} still held it", topology.name(before.worker))
                 } else {
-                    format!("at {at}")
+                    format!("at {at}{}", self.after_late_release(fact.at))
                 };
                 by(self.acquired(next, &when))
             }
-            Event::LateGrant => by(format!("got the lock only at {at}")),
+            Event::LateGrant => by(format!("got the lock only at {at}{}", self.after_late_release(fact.at))),
             Event::NeverGranted { lock, still_waits } => {
                 let result = if still_waits { "was still waiting at the end" } else { "never got it" };
                 by(format!("asked for {} at {at}, and {result}", lock_name(scenario, lock)))
@@ -221,6 +221,16 @@ impl Narrator<'_> {
             Event::Recovered(writer) => by(format!("recovered {} unfinished write at {at}", owner(writer))),
             Event::RolledBack(why) => Phrase::of(name, format!("transaction was rolled back at {at}: {why}")),
             Event::HeldBack(why) => by(format!("held back at {at}: {why}")),
+        }
+    }
+
+    /// Names the release for which a grant has waited. Begins with a comma, unless there is none.
+    fn after_late_release(self, granted: SimTime) -> String {
+        match self.run.subject.worker {
+            Some(holder) if self.run.follows_late_release(granted) => {
+                format!(", after {} had released it", self.run.name(holder))
+            }
+            Some(_) | None => String::new(),
         }
     }
 

@@ -5,6 +5,7 @@ use document::text::{capitalised, count, rounded_length, singular};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::assumed_text;
+use crate::explain::clock_use::renews;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
 use crate::judge::facts::{Block, Ending, Loss};
@@ -170,7 +171,7 @@ impl<'a> Assessor<'a> {
         let (at, by) = self.earliest_loss(hold)?;
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
         let (verb, at, how) = match lost_by_in_words(self.scenario, by) {
-            LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
+            LostBy::Holder(Loss::StopTime) if !renews(self, hold.belief.worker) => {
                 ("gave up", at, ": it does not renew its lease".to_owned())
             }
             LostBy::Holder(Loss::StopTime) if at == hold.belief.from => {
@@ -207,11 +208,6 @@ impl<'a> Assessor<'a> {
     fn has_unexplained_pause(&self, hold: &Hold<'_>, at: SimTime) -> bool {
         self.activity.absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
             && matches!(self.findings(self.assessment()).first(), Finding::LateWrite | Finding::Nothing)
-    }
-
-    fn renews(&self, hold: &Hold<'_>) -> bool {
-        let renew = self.worker(hold.belief.worker).and_then(|worker| worker.renew.as_ref());
-        renew.is_none_or(|renew| renew.automatic != Some(false))
     }
 
     /// Says which other worker took over from a crashed holder.

@@ -165,7 +165,11 @@ impl Line<'_> {
             lease.deadlines.iter().rposition(|one| one.by == DeadlineBy::NewLeader && one.set <= write.at)?;
         let [.., before, restart] = &lease.deadlines[..=place] else { return None };
         let is_in_time = write.accepted && lease.end(write.at).is_none();
+        let is_renewed_anyway = lease.deadlines[place..]
+            .iter()
+            .any(|one| one.by == DeadlineBy::Renewal && one.set < before.until);
         let is_saved = is_in_time
+            && !is_renewed_anyway
             && run.finding == Finding::Nothing
             && (before.until..restart.until).contains(&write.at);
         let (leader, holder) = (run.name(restart.server), run.name(lease.worker));
