@@ -57,7 +57,7 @@ impl<'a> Narrator<'a> {
         let joined = step.joined.iter().fold(first, |all, next| all.join(separator, &self.fact(next)));
         let delay = step.delay.map(|(idle, reason)| WaitWords { run: self.run.assessor, idle }.text(reason));
         let before = step.gap.map(|gap| self.gap(gap)).or(delay).map(|text| format!("Before that, {text}."));
-        let total = step.group.as_ref().and_then(writes::total);
+        let total = step.group.as_ref().and_then(|group| writes::total(self.run, group, step.fact.process));
         let sentences = [Some(joined.sentence()), self.crash_in_pause(step), before, total];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }

@@ -1,6 +1,7 @@
 //! Describes the writes of the steps.
 
 use document::text::{count, possessive};
+use kernel::ProcessId;
 use stores::Kind;
 
 use super::Narrator;
@@ -11,8 +12,8 @@ use crate::judge::facts::{Incident, Write, WriteKind};
 use crate::words::phrases::{effect_words, instant};
 use crate::words::sentence::Phrase;
 
-/// Counts the writes for which a step stands, if there are several.
-pub(super) fn total(group: &WriteGroup) -> Option<String> {
+/// Counts the writes for which a step stands, if there are several, and those that other workers than its own have sent.
+pub(super) fn total(run: &Explainer<'_>, group: &WriteGroup, own: ProcessId) -> Option<String> {
     let what = match group.kind {
         GroupKind::StaleAccepted => "stale writes were accepted",
         GroupKind::Repeated => "writes repeated earlier ones",
@@ -21,7 +22,19 @@ pub(super) fn total(group: &WriteGroup) -> Option<String> {
         GroupKind::StaleRejected => "stale writes were rejected",
         GroupKind::ValidRejected => "valid writes were rejected",
     };
-    (group.writes.len() > 1).then(|| format!("In all, {} {what}.", count(group.writes.len() as u64)))
+    let mut others: Vec<ProcessId> =
+        group.writes.iter().map(|index| run.facts.writes[*index].worker).collect();
+    others.retain(|worker| *worker != own);
+    let of_others = match others[..] {
+        [] => String::new(),
+        [first, ..] => {
+            let is_one_worker = others.iter().all(|worker| *worker == first);
+            let senders = if is_one_worker { run.name(first) } else { "other workers" };
+            format!(", {} of them from {senders}", count(others.len() as u64))
+        }
+    };
+    (group.writes.len() > 1)
+        .then(|| format!("In all, {} {what}{of_others}.", count(group.writes.len() as u64)))
 }
 
 impl Narrator<'_> {
