@@ -1,5 +1,6 @@
 //! Writes a test for each document in `scenarios`, because a test in a browser cannot read a folder.
 
+#[expect(unreachable_pub, reason = "the file is a module of a library, too")]
 #[path = "src/folders.rs"]
 mod folders;
 
