@@ -100,7 +100,12 @@ fn write_defects(run: &Run) -> Vec<String> {
     }
     for step in steps.iter().filter(|step| step.writes.len() > 1) {
         let (total, verdict) = (step.writes.len() as u64, run.verdict);
-        let is_said = numbers(&step.text.replace(',', "")).last() == Some(&total);
+        let of_others = step.writes.iter().filter(|write| run.facts.writes[**write].worker != step.process);
+        let counts: Vec<u64> =
+            [total, of_others.count() as u64].into_iter().filter(|count| *count > 0).collect();
+        // The name of a worker can follow the counts, and can end in a number.
+        let sentence = step.text.split_once("In all").map_or("", |(_, rest)| rest);
+        let is_said = numbers(&sentence.split(" from ").next().unwrap().replace(',', "")) == counts;
         let is_of_verdict = !step.text.contains(" stale writes were ")
             || [verdict.stale_accepted, verdict.stale_rejected].contains(&total);
         defects.extend((!is_said || !is_of_verdict).then(|| format!("not {total} writes: {}", step.text)));
