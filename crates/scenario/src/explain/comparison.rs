@@ -94,7 +94,7 @@ impl Gist {
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
             overwrites: finding == Finding::Corruption
                 && subject.write.is_some_and(|write| facts.overwritten_by(write).is_some()),
-            rejects_instead: assessor.stale_writes().any(|write| assessor.rejected_instead(write).is_some()),
+            rejects_instead: facts.writes.iter().any(|write| assessor.rejected_instead(write).is_some()),
             drops_update: assessor.dropped_update().is_some(),
             overlap: if topology.scheduled.is_empty() {
                 Span::ZERO

@@ -124,7 +124,8 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
             anomaly(corrupting.or_else(|| writes.clone().find(|write| write.stale || write.duplicates > 0)))
         }
         Finding::Corruption => anomaly(assessor.corruptions().next()),
-        Finding::UnlockedWrite => anomaly(accepted(|write| write.unlocked)),
+        Finding::UnlockedWrite => anomaly(assessor.unlocked_damage()),
+        Finding::UnlockedInOrder => anomaly(assessor.unlocked_writes().next()),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),
         Finding::LostWrite => anomaly(None),

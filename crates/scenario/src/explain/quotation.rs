@@ -99,6 +99,7 @@ impl RunResult {
             Finding::StaleAccepted => {
                 size > 0 && (!self.finding().is_unsafe() || other.has_overlapping_runs())
             }
+            Finding::UnlockedInOrder => size > 0 && !self.finding().is_unsafe(),
             Finding::StaleRejected => size >= their_size,
             Finding::ConcurrentWork | Finding::Overlap => {
                 size > 0 && are_alike(Span::from_micros(size), Span::from_micros(their_size))

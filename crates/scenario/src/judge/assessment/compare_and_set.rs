@@ -1,14 +1,15 @@
-//! Tells the stale writes that damage data from those that a compare-and-set has put in order.
+//! Tells the stale and unlocked writes that damage data from those that a compare-and-set has put in order.
 //!
-//! Such a store accepts the first of two writes, and rejects the second. If the old holder's is the first, and its version
-//! or epoch is from before its work, nothing is lost or repeated.
+//! Such a store accepts the first of two writes, and rejects the second, whoever has the lock. If the versions or epochs of
+//! both are from before their work, nothing is lost or repeated.
 
 use document::model::{Step, Store, StoreKind};
-use kernel::{RecordId, Span};
+use kernel::{RecordId, SimTime, Span};
 
 use super::Assessor;
 use super::updates::is_by_updater;
 use crate::judge::facts::{IncidentKind, Write, WriteKind};
+use crate::judge::verdict::Activity;
 
 impl<'a> Assessor<'a> {
     /// Returns the corrupting writes that count as damage.
@@ -16,8 +17,31 @@ impl<'a> Assessor<'a> {
         self.activity.facts.writes.iter().filter(|write| write.corrupting && !self.is_in_order(write))
     }
 
-    /// Returns true if an atomic check has accepted a write that replaces and repeats nothing, and that was prepared for
-    /// the data as it is.
+    /// Returns the writes that a store has accepted without the lock.
+    pub(crate) fn unlocked_writes(&self) -> impl Iterator<Item = &'a Write> + use<'a> {
+        let writes = self.activity.facts.writes.iter();
+        writes.filter(|write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue)
+    }
+
+    /// Returns the first of them that counts as damage.
+    pub(crate) fn unlocked_damage(&self) -> Option<&'a Write> {
+        self.unlocked_writes().find(|write| !self.is_in_order(write) || !self.holder_writes_there(write))
+    }
+
+    /// Returns true if the worker that had the lock during an unlocked write uses the same store for its own writes.
+    /// Otherwise, no version check comes between the two workers.
+    fn holder_writes_there(&self, write: &Write) -> bool {
+        let Activity { facts, topology, .. } = self.activity;
+        let lock = topology.lock_of(write.store);
+        let earlier = &facts.leases[..facts.leases.partition_point(|lease| lease.granted <= write.at)];
+        let holder = earlier.iter().rfind(|lease| Some(&lease.lock) == lock && lease.worker != write.worker);
+        holder.is_some_and(|holder| {
+            topology.jobs.iter().any(|job| (job.worker, job.store) == (holder.worker, write.store))
+        })
+    }
+
+    /// Returns true if an atomic check has accepted a write that replaces and repeats nothing, that was prepared for
+    /// the data as it is, and that the next writer does not overlook.
     fn is_in_order(&self, write: &Write) -> bool {
         let store = self.scenario.store.iter().find(|store| store.name == self.name(write.store));
         if !store.is_some_and(checks_version_atomically) {
@@ -27,19 +51,37 @@ impl<'a> Assessor<'a> {
         if write.kind == WriteKind::Raise {
             return true;
         }
-        write.duplicates == 0
-            && self.activity.facts.overwritten_by(write).is_none()
+        // Kafka compares nothing for a producer without an epoch.
+        let is_checked = !write.carried.is_empty();
+        is_checked
+            && write.duplicates == 0
             && self.change_by_other(write).is_none_or(|change| self.is_seen_before_work(write, change))
+            && !self.is_overlooked(write)
+            && self.activity.facts.same_item_by_other(write).is_none()
+    }
+
+    /// Returns true if the next item that the store accepts is from another worker, whose work began without this write.
+    fn is_overlooked(&self, write: &Write) -> bool {
+        let is_next_item = |next: &&Write| {
+            next.accepted && next.store == write.store && matches!(next.kind, WriteKind::Item { .. })
+        };
+        self.activity.facts.writes_after(write).iter().find(is_next_item).is_some_and(|next| {
+            next.worker != write.worker
+                && self.granted(next) <= write.at
+                && !self.is_seen_before_work(next, write.record)
+        })
+    }
+
+    /// Returns the time of the grant under which a write was sent; the start of the run if there is none.
+    fn granted(&self, write: &Write) -> SimTime {
+        let mut leases = self.activity.facts.leases.iter();
+        let lease = leases.rfind(|lease| lease.worker == write.worker && Some(lease.grant) == write.under);
+        lease.map_or(SimTime::ZERO, |lease| lease.granted)
     }
 
     /// Returns the last change of the store by another worker since the writer's grant and its previous write.
     fn change_by_other(&self, write: &Write) -> Option<RecordId> {
-        let facts = self.activity.facts;
-        let lease = facts
-            .leases
-            .iter()
-            .rfind(|lease| lease.worker == write.worker && Some(lease.grant) == write.under);
-        let granted = lease.map(|lease| lease.granted).unwrap_or_default();
+        let (facts, granted) = (self.activity.facts, self.granted(write));
         let earlier = facts.writes_before(write).iter().rev().take_while(|other| other.at >= granted);
         let mut changes = earlier.filter(|other| other.store == write.store && other.accepted);
         let last = changes.find(|other| other.worker != write.worker || other.kind != WriteKind::Raise)?;
@@ -52,7 +94,7 @@ impl<'a> Assessor<'a> {
         let is_between = |record: RecordId| change < record && record < write.record;
         let has_read = facts.incidents.iter().any(|read| {
             let is_of_store = matches!(read.what, IncidentKind::Read { from, .. } if from == write.store);
-            is_of_store && read.process == write.worker && is_between(read.record)
+            is_of_store && read.process == write.worker && is_between(read.record) && read.at <= write.sent
         });
         let has_claimed = facts.writes.iter().any(|claim| {
             claim.accepted
@@ -67,21 +109,23 @@ impl<'a> Assessor<'a> {
         (has_read || has_claimed) && !walk.writes_old_work
     }
 
-    /// Returns the write that the store has rejected because it had accepted this stale one.
-    pub(crate) fn rejected_instead(&self, stale: &Write) -> Option<&'a Write> {
-        if !stale.corrupting || !self.is_in_order(stale) {
+    /// Returns the write that the store has rejected because it had accepted this stale or unlocked one.
+    pub(crate) fn rejected_instead(&self, first: &Write) -> Option<&'a Write> {
+        let meets_holder = first.corrupting || (first.unlocked && first.accepted);
+        if !meets_holder || !self.is_in_order(first) {
             return None;
         }
-        let is_next = |other: &&Write| {
-            other.record > stale.record && other.store == stale.store && other.worker != stale.worker
-        };
-        self.activity.facts.writes.iter().find(is_next).filter(|next| !next.accepted)
+        let mut later = self.activity.facts.writes_after(first).iter();
+        let next = later.find(|other| other.store == first.store && other.worker != first.worker);
+        next.filter(|next| !next.accepted)
     }
 
     /// Returns the first such rejected write, if it was an update that its worker does not try again.
     pub(crate) fn dropped_update(&self) -> Option<&'a Write> {
         let (facts, topology) = (self.activity.facts, self.activity.topology);
-        let rejected = self.stale_writes().find_map(|stale| self.rejected_instead(stale))?;
+        let of_stale = self.stale_writes().find_map(|stale| self.rejected_instead(stale));
+        let rejected =
+            of_stale.or_else(|| self.unlocked_writes().find_map(|first| self.rejected_instead(first)))?;
         let is_retried = facts.writes.iter().any(|later| {
             later.record > rejected.record && (later.worker, later.store) == (rejected.worker, rejected.store)
         });

@@ -18,6 +18,8 @@ pub(crate) enum Finding {
     NoProgress,
     Stuck,
     StaleAccepted,
+    /// A version check has put all writes without the lock in order.
+    UnlockedInOrder,
     ValidRejected,
     TokenRegression,
     LostGrant,
@@ -124,10 +126,11 @@ impl<'a> Assessor<'a> {
         let size_if = |applies: bool, size: u64| if applies { size } else { 0 };
         let idle = self.longest_idle().as_micros();
         let is_loss_news = is_unjudged || (data == Data::Intact && self.was_first_loser_running());
+        let has_unlocked_damage = self.unlocked_damage().is_some();
         let all = [
             (Finding::Duplicates, verdict.duplicates),
             (Finding::Corruption, self.corruptions().count() as u64),
-            (Finding::UnlockedWrite, verdict.unlocked_accepted),
+            (Finding::UnlockedWrite, size_if(has_unlocked_damage, verdict.unlocked_accepted)),
             (Finding::LostWrite, facts.lost_writes),
             (
                 Finding::ConcurrentWork,
@@ -136,6 +139,7 @@ impl<'a> Assessor<'a> {
             (Finding::NoProgress, u64::from(availability == Availability::NoProgress)),
             (Finding::Stuck, size_if(availability == Availability::Stuck, idle)),
             (Finding::StaleAccepted, verdict.stale_accepted),
+            (Finding::UnlockedInOrder, size_if(!has_unlocked_damage, verdict.unlocked_accepted)),
             (Finding::ValidRejected, verdict.valid_rejected),
             (Finding::TokenRegression, verdict.token_regressions),
             (Finding::LostGrant, verdict.lost_acks.saturating_sub(facts.lost_writes)),

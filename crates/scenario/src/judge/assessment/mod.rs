@@ -113,12 +113,15 @@ impl<'a> Assessor<'a> {
     }
 
     fn assessment_with(&self, unsettled: Option<Unsettled>) -> Assessment {
-        let Verdict { duplicates, unlocked_accepted, concurrent_work, .. } = self.verdict;
+        let Verdict { duplicates, concurrent_work, .. } = self.verdict;
         let availability = self.availability();
-        let corrupting = self.corruptions().count() as u64;
+        let is_damaged = duplicates > 0
+            || self.activity.facts.lost_writes > 0
+            || self.corruptions().next().is_some()
+            || self.unlocked_damage().is_some();
         let data = if self.scenario.store.is_empty() {
             Data::NotModelled
-        } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {
+        } else if is_damaged {
             Data::Damaged
         } else if self.has_unjudged_work() {
             Data::NotModelled

@@ -128,6 +128,11 @@ impl Facts {
         &self.writes[..self.writes.partition_point(|other| other.record < write.record)]
     }
 
+    /// Returns the writes that were decided after this one.
+    pub(crate) fn writes_after(&self, write: &Write) -> &[Write] {
+        &self.writes[self.writes.partition_point(|other| other.record <= write.record)..]
+    }
+
     /// Returns true if a worker has sent a write again for lack of an answer, although its store had accepted the first.
     pub fn follows_timeout(&self, write: &Write) -> bool {
         self.store_waits.iter().filter(|wait| wait.is_repeated).any(|wait| {
@@ -145,10 +150,15 @@ impl Facts {
 
     /// Returns the write of another worker whose data a corrupting write replaced, unless it repeated effects.
     pub fn overwritten_by(&self, write: &Write) -> Option<&Write> {
-        let WriteKind::Item { item, .. } = write.kind else { return None };
         if !write.corrupting || write.duplicates > 0 {
             return None;
         }
+        self.same_item_by_other(write)
+    }
+
+    /// Returns the last accepted write of the same item before this one, if another worker has sent it.
+    pub(crate) fn same_item_by_other(&self, write: &Write) -> Option<&Write> {
+        let WriteKind::Item { item, .. } = write.kind else { return None };
         let earlier = self.writes_before(write);
         let is_of_item =
             |other: &&Write| matches!(other.kind, WriteKind::Item { item: same, .. } if same == item);

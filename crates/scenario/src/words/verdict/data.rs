@@ -10,6 +10,7 @@ use crate::judge::verdict::{Activity, regressions};
 use crate::words::effects::repeats;
 use crate::words::phrases::{EffectWords, effect_words, fault_name, instant, plural};
 use crate::words::sentence::Phrase;
+use crate::words::terms::Check;
 
 impl Assessor<'_> {
     pub(super) fn data_text(&self, assessment: Assessment, findings: &Findings) -> String {
@@ -114,8 +115,14 @@ impl Assessor<'_> {
             // Stale writes and their damage share one clause.
             let is_of_stale_write =
                 matches!(finding, Finding::Duplicates | Finding::Corruption | Finding::StaleAccepted);
-            let stale = if is_of_stale_write { self.stale_accepted() } else { None };
-            let text = stale.or_else(|| self.anomaly(finding));
+            let with_result = if is_of_stale_write {
+                self.stale_accepted()
+            } else if finding == Finding::UnlockedInOrder && !findings.first().is_unsafe() {
+                self.unlocked_in_order()
+            } else {
+                None
+            };
+            let text = with_result.or_else(|| self.anomaly(finding));
             texts.extend(text.filter(|text| !texts.contains(text)));
         }
         texts
@@ -129,12 +136,21 @@ impl Assessor<'_> {
             format!("{text}: {}", self.repeats())
         } else if self.corruptions().next().is_some() {
             format!("{text}: {}", self.acceptance(worst))
-        } else if let Some(decisions) = self.decisions_in_order(worst) {
-            let dropped = if self.dropped_update().is_some() { ", which was never made again" } else { "" };
-            format!("{text}, which overwrote nothing: {decisions}{dropped}")
+        } else if let Some(decisions) = self.decisions_and_retry(worst) {
+            format!("{text}, which overwrote nothing: {decisions}")
         } else {
             format!("{text}, which overwrote nothing: {}", self.acceptance(worst))
         })
+    }
+
+    fn unlocked_in_order(&self) -> Option<String> {
+        let (text, first) = (self.anomaly(Finding::UnlockedInOrder)?, self.unlocked_writes().next()?);
+        let reason = self.unlocked_writes().find_map(|write| self.decisions_and_retry(write));
+        let reason = reason.unwrap_or_else(|| {
+            let check = Check::of(first.store, self.activity.topology);
+            format!("{} checked the {}", self.name(first.store), check.noun())
+        });
+        Some(format!("{text}, which overwrote nothing: {reason}"))
     }
 
     /// Describes an anomaly other than a stale write.
@@ -142,7 +158,7 @@ impl Assessor<'_> {
         let (verdict, lost_writes) = (self.verdict, self.activity.facts.lost_writes);
         Some(match finding {
             Finding::Duplicates => self.repeats(),
-            Finding::UnlockedWrite => {
+            Finding::UnlockedWrite | Finding::UnlockedInOrder => {
                 format!("{} accepted without the lock", plural(verdict.unlocked_accepted, "write", "writes"))
             }
             Finding::LostWrite => {
@@ -186,11 +202,19 @@ impl Assessor<'_> {
         }
     }
 
-    /// Says whose write a compare-and-set has rejected because it had accepted this stale one.
-    pub(super) fn decisions_in_order(&self, stale: &Write) -> Option<String> {
-        let next = self.rejected_instead(stale)?;
-        let [old, new] = [stale, next].map(|write| possessive(self.name(write.worker)));
-        Some(format!("{} accepted {old} stale write and rejected {new}", self.name(stale.store)))
+    /// Says whose write a compare-and-set has rejected because it had accepted this stale or unlocked one.
+    pub(super) fn decisions_in_order(&self, first: &Write) -> Option<String> {
+        let next = self.rejected_instead(first)?;
+        let [old, new] = [first, next].map(|write| possessive(self.name(write.worker)));
+        let what = if first.stale { "stale write" } else { "write without the lock" };
+        Some(format!("{} accepted {old} {what} and rejected {new}", self.name(first.store)))
+    }
+
+    /// Says the same, and adds if the rejected write was an update that nobody repeated.
+    fn decisions_and_retry(&self, first: &Write) -> Option<String> {
+        let decisions = self.decisions_in_order(first)?;
+        let dropped = if self.dropped_update().is_some() { ", which was never made again" } else { "" };
+        Some(decisions + dropped)
     }
 
     fn acceptance(&self, write: &Write) -> String {

@@ -13,6 +13,7 @@ pub(crate) fn label(assessor: &Assessor<'_>, rating: Rating, finding: Finding) -
         (Rating::Trouble, Finding::Stuck) => "long wait",
         (Rating::Trouble, Finding::Lost | Finding::LostGrant) => "lock lost",
         (Rating::Trouble, Finding::StaleAccepted) => "stale write",
+        (Rating::Trouble, Finding::UnlockedInOrder) => "write without lock",
         (Rating::Trouble, Finding::TokenRegression) => "old token issued",
         (Rating::Trouble, Finding::ValidRejected) => "valid write rejected",
         (Rating::Trouble, Finding::StaleRead) => "stale read",

@@ -82,16 +82,14 @@ impl Assessor<'_> {
             }
             Finding::StaleAccepted => {
                 let write = self.stale_writes().find(|write| write.accepted)?;
-                match self.stale_writes().find_map(|write| self.decisions_in_order(write)) {
-                    Some(decisions) if let Some(dropped) = self.dropped_update() => {
-                        format!(
-                            "{} update was never made: {decisions}",
-                            possessive(self.name(dropped.worker))
-                        )
-                    }
-                    Some(decisions) => format!("Nothing was overwritten: {decisions}"),
-                    None => format!("{} was accepted, but overwrote nothing", whose(write)),
-                }
+                let decisions = self.stale_writes().find_map(|write| self.decisions_in_order(write));
+                self.without_overwrite(&whose(write), decisions)
+            }
+            Finding::UnlockedInOrder => {
+                let write = self.unlocked_writes().next()?;
+                let (owner, what) = (possessive(self.name(write.worker)), write.kind.noun("write"));
+                let decisions = self.unlocked_writes().find_map(|write| self.decisions_in_order(write));
+                self.without_overwrite(&format!("{owner} {what} without the lock"), decisions)
             }
             Finding::StaleRejected => match self.verdict.stale_rejected {
                 1 => format!("The store rejected {}", whose(self.stale_writes().next()?)),
@@ -123,6 +121,17 @@ impl Assessor<'_> {
             | Finding::StaleRead => capitalised(&self.anomaly(finding)?),
             Finding::Nothing => return None,
         })
+    }
+
+    /// Describes an accepted `write` that did no damage, by the `decisions` of a compare-and-set if there are any.
+    fn without_overwrite(&self, write: &str, decisions: Option<String>) -> String {
+        match decisions {
+            Some(decisions) if let Some(dropped) = self.dropped_update() => {
+                format!("{} update was never made: {decisions}", possessive(self.name(dropped.worker)))
+            }
+            Some(decisions) => format!("Nothing was overwritten: {decisions}"),
+            None => format!("{write} was accepted, but overwrote nothing"),
+        }
     }
 
     fn corruption(&self, write: &Write) -> String {
