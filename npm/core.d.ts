@@ -215,6 +215,8 @@ export interface Report {
   counterfactuals: Counterfactual[];
   assessment: Assessment;
   focus?: Focus;
+  /** Delayed writes that replaced a newer value of the same worker. `verdict` and `assessment` leave them out. */
+  own_overwrites?: number;
   programs?: Program[];
   /** What a run without damage rests on. */
   assumptions?: TestedAssumption[];

@@ -31,6 +31,7 @@ fn json_has_its_fields_in_their_order() {
             "counterfactuals",
             "assessment",
             "focus",
+            "own_overwrites",
             "programs",
             "assumptions",
             "otherwise"
@@ -134,6 +135,7 @@ fn the_trace_comes_when_it_is_asked_for() {
             "counterfactuals",
             "assessment",
             "focus",
+            "own_overwrites",
             "programs",
             "assumptions",
             "digest",

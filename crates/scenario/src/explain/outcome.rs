@@ -126,6 +126,7 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
         Finding::Corruption => anomaly(assessor.corruptions().next()),
         Finding::UnlockedWrite => anomaly(assessor.unlocked_damage()),
         Finding::UnlockedInOrder => anomaly(assessor.unlocked_writes().next()),
+        Finding::OwnOverwrite => anomaly(facts.own_overwrites(topology).next()),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),
         Finding::LostWrite => anomaly(None),

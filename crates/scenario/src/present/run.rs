@@ -357,6 +357,12 @@ impl Run {
         orphans(&self.facts, &self.topology)
     }
 
+    /// Returns the number of writes that [replaced a newer value of their own worker](Facts::overwrites_own_value).
+    /// Neither the verdict nor the assessment counts them.
+    pub fn own_overwrites(&self) -> u64 {
+        self.facts.own_overwrites(&self.topology).count() as u64
+    }
+
     pub fn name(&self, process: ProcessId) -> &str {
         self.topology.name(process)
     }

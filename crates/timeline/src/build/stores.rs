@@ -249,6 +249,9 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         }
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
+        (true, ..) if scene.facts.overwrites_own_value(write, scene.topology) => {
+            "replaces its own newer value".to_owned()
+        }
         (true, ..) if write.duplicates > 0 => REPEATED.to_owned(),
         (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
         (true, ..) => "accepted".to_owned(),

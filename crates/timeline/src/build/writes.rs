@@ -223,7 +223,7 @@ fn tone(scene: &Scene<'_>, write: &Write) -> MarkTone {
         MarkTone::Harmful
     } else if !write.accepted {
         MarkTone::Stopped
-    } else if write.stale || write.does_damage() {
+    } else if write.stale || write.does_damage() || scene.facts.overwrites_own_value(write, scene.topology) {
         MarkTone::Harmful
     } else {
         MarkTone::Normal

@@ -4,3 +4,4 @@ mod answers;
 mod causes;
 mod compare_and_set;
 mod judgement;
+mod own_overwrites;

@@ -32,6 +32,7 @@ fn no_golden_file_is_without_its_story() {
             "new-systems.txt",
             "sample-notes.txt",
             "printed-settings.txt",
+            "own-overwrites.txt",
             "receipts.txt",
             "remedy-ranks.txt",
             "sentences.txt",
@@ -39,6 +40,7 @@ fn no_golden_file_is_without_its_story() {
             "agreement.txt",
             "attribution.txt",
             "truth.txt",
+            "unlocked-writes.txt",
             "waits.txt",
         ]
         .map(str::to_owned),

@@ -131,6 +131,11 @@ pub(crate) enum Event<'a> {
         sending: Sending,
     },
     Late(&'a Write),
+    /// The write replaced the value of this `newer` one, which its worker had sent later.
+    OverwroteOwn {
+        write: &'a Write,
+        newer: &'a Write,
+    },
     Unlocked,
     Rejected(&'a Write),
     Repeated {

@@ -5,7 +5,7 @@ use stores::Kind;
 use super::{Event, Fact, Rank, Sending, StepSubject, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
-use crate::judge::assessment::{LostUpdate, first_lost_update};
+use crate::judge::assessment::{Finding, LostUpdate, first_lost_update};
 use crate::judge::facts::{Block, Incident, IncidentKind, Lease, Write, WriteKind};
 
 pub(super) fn is_item(write: &&Write) -> bool {
@@ -31,6 +31,13 @@ impl<'a> Steps<'a> {
             }
             return;
         };
+        if explainer.finding == Finding::OwnOverwrite
+            && let Some(newer) = explainer.facts.newer_own_value(write, explainer.topology)
+        {
+            self.add_write(Rank::Cause, Event::Wrote(newer), newer);
+            self.add_write(Rank::Outcome, Event::OverwroteOwn { write, newer }, write).is_link = true;
+            return;
+        }
         let claim = if write.stale { explainer.claim_before(write) } else { None };
         match claim {
             Some(claim) => self.add_write(Rank::Cause, Event::Claimed(claim), claim).is_link = true,

@@ -15,6 +15,8 @@ pub(crate) enum Finding {
     LostWrite,
     /// Two workers worked at once, and no common store judges that.
     ConcurrentWork,
+    /// A delayed write replaced a newer value of the same worker. No lock prevents that, so the run is not unsafe.
+    OwnOverwrite,
     NoProgress,
     Stuck,
     StaleAccepted,
@@ -43,6 +45,11 @@ impl Finding {
         self <= Self::ConcurrentWork
     }
 
+    /// Returns true if a run with this first finding cannot be said to have overwritten nothing.
+    pub(crate) fn spoils_data(self) -> bool {
+        self <= Self::OwnOverwrite
+    }
+
     /// Returns true if the data or the work has suffered.
     pub(crate) fn is_failure(self) -> bool {
         self <= Self::Stuck
@@ -64,7 +71,7 @@ impl Finding {
 
     /// Returns true if the finding is worth reporting even if the run has not settled.
     pub(crate) fn is_final(self) -> bool {
-        self.is_unsafe() || self.is_of_availability()
+        self.spoils_data() || self.is_of_availability()
     }
 
     /// Returns true if a run with this first finding is reported as ending too early.
@@ -83,7 +90,9 @@ impl Finding {
 
     /// Returns true for something that a correct system does not do, even if the data survived.
     pub(crate) fn is_anomaly(self) -> bool {
-        self <= Self::LostWrite || (Self::StaleAccepted..=Self::StaleRead).contains(&self)
+        self <= Self::LostWrite
+            || self == Self::OwnOverwrite
+            || (Self::StaleAccepted..=Self::StaleRead).contains(&self)
     }
 }
 
@@ -136,6 +145,7 @@ impl<'a> Assessor<'a> {
                 Finding::ConcurrentWork,
                 size_if(is_unjudged && is_unsafe, verdict.concurrent_work.as_micros().max(1)),
             ),
+            (Finding::OwnOverwrite, facts.own_overwrites(self.activity.topology).count() as u64),
             (Finding::NoProgress, u64::from(availability == Availability::NoProgress)),
             (Finding::Stuck, size_if(availability == Availability::Stuck, idle)),
             (Finding::StaleAccepted, verdict.stale_accepted),

@@ -11,6 +11,7 @@ mod fold;
 mod incidents;
 mod intervals;
 mod leases;
+mod own_overwrites;
 mod reads;
 mod roles;
 mod writes;
@@ -131,6 +132,15 @@ impl Facts {
     /// Returns the writes that were decided after this one.
     pub(crate) fn writes_after(&self, write: &Write) -> &[Write] {
         &self.writes[self.writes.partition_point(|other| other.record <= write.record)..]
+    }
+
+    /// Returns true if a worker began its program again between two writes.
+    pub(crate) fn begins_pass_between(&self, first: &Write, second: &Write) -> bool {
+        self.incidents.iter().any(|end| {
+            end.process == first.worker
+                && end.what.ends_pass()
+                && (first.sent..=second.sent).contains(&end.at)
+        })
     }
 
     /// Returns true if a worker has sent a write again for lack of an answer, although its store had accepted the first.

@@ -11,8 +11,8 @@ use crate::present::run::Run;
 use crate::present::why::{Counterfactual, Link, Why, why};
 
 /// Returns the report with the fields `scenario`, `seed`, `headline`, `verdict`, `grants`, `writes`, `events`,
-/// `load`, `why`, `counterfactuals`, `assessment` and `focus`; after [`Run::describe`], also `programs` and `assumptions`.
-/// With the trace, also `digest` and `trace`, an array of lines.
+/// `load`, `why`, `counterfactuals`, `assessment`, `focus` and `own_overwrites`; after [`Run::describe`], also `programs`
+/// and `assumptions`. With the trace, also `digest` and `trace`, an array of lines.
 /// Times are true time in microseconds. If the simulation stopped early, `stopped_at_us` has the
 /// time. Deprecated fields come last.
 pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value {
@@ -42,6 +42,7 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
     add("counterfactuals", otherwise.iter().map(counterfactual_json).collect());
     add("assessment", assessment_json(run));
     add("focus", focus(run));
+    add("own_overwrites", run.own_overwrites().into());
     if !run.programs.is_empty() {
         add("programs", run.programs.iter().map(program).collect());
         add("assumptions", run.assumptions.iter().map(Assumption::json).collect());

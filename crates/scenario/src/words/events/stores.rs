@@ -33,12 +33,14 @@ impl EventWriter<'_> {
 
     pub(super) fn writes(&mut self) {
         let facts = self.facts;
-        let runs = WriteGroups::of(&facts.writes);
+        let runs = WriteGroups::of(facts, self.topology);
         for (index, write) in facts.writes.iter().enumerate() {
             match write.kind {
                 WriteKind::Raise if write.accepted => self.raise(write),
                 WriteKind::Item { item, effects } if write.accepted && !is_bad(write) => {
-                    if write.part.is_none_or(|part| part.is_last) {
+                    if let Some(newer) = facts.newer_own_value(write, self.topology) {
+                        self.own_overwrite(write, newer);
+                    } else if write.part.is_none_or(|part| part.is_last) {
                         self.plain_write(&runs, index, item, effects);
                     }
                 }
@@ -132,6 +134,13 @@ impl EventWriter<'_> {
             format!("{name} writes {} {}{with}{done}{parts}", effect_words.item, item + 1)
         };
         self.add_write(write, EventKind::WriteAccepted, Tone::Plain, what);
+    }
+
+    fn own_overwrite(&mut self, write: &Write, newer: &Write) {
+        let owner = possessive(self.name(write.worker));
+        let (delayed, newer) = (self.item_name(write.store, &self.write_name(write)), self.write_name(newer));
+        let text = format!("{owner} delayed {delayed} is accepted, and replaces its newer {newer}");
+        self.add_write(write, EventKind::WriteAccepted, Tone::Bad, text);
     }
 
     fn bad_write(&mut self, write: &Write, parts: Option<&ItemParts>, item: u32) {

@@ -3,7 +3,8 @@
 
 use kernel::{Map, ProcessId};
 
-use crate::judge::facts::{Write, WriteKind};
+use crate::judge::facts::{Facts, Write, WriteKind};
+use crate::world::topology::Topology;
 
 /// Returns true if a write did harm.
 pub(super) fn is_bad(write: &Write) -> bool {
@@ -46,10 +47,10 @@ pub(super) struct WriteGroups {
 
 impl WriteGroups {
     /// Groups writes in one pass.
-    pub(super) fn of(writes: &[Write]) -> Self {
+    pub(super) fn of(facts: &Facts, topology: &Topology) -> Self {
         let (mut runs, mut parts): (ByGrant<WriteRun>, ByGrant<Map<u32, ItemParts>>) =
             (Map::new(), Map::new());
-        for (index, write) in writes.iter().enumerate().filter(|(_, write)| write.accepted) {
+        for (index, write) in facts.writes.iter().enumerate().filter(|(_, write)| write.accepted) {
             let WriteKind::Item { item, .. } = write.kind else { continue };
             let between = (write.worker, write.store);
             if write.part.is_some() {
@@ -63,7 +64,8 @@ impl WriteGroups {
                 of_item.duplicates += write.duplicates;
                 of_item.first_bad = of_item.first_bad.or(is_bad(write).then_some(index));
             }
-            if !is_bad(write) && write.part.is_none_or(|part| part.is_last) {
+            let is_ordinary = !is_bad(write) && !facts.overwrites_own_value(write, topology);
+            if is_ordinary && write.part.is_none_or(|part| part.is_last) {
                 let run = runs.entry(between).or_default().entry(write.under).or_insert_with(|| WriteRun {
                     count: 0,
                     first: index,

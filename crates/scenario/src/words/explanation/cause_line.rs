@@ -96,7 +96,8 @@ struct Line<'a> {
 impl<'a> Line<'a> {
     /// Returns the clauses of a run whose headline is not about a wait.
     fn events(&mut self) -> Vec<Phrase> {
-        if let Some(whole) = self.retries().or_else(|| self.stale_read()) {
+        let own_overwrite = self.said(|event| matches!(event, Event::OverwroteOwn { .. }));
+        if let Some(whole) = own_overwrite.or_else(|| self.retries()).or_else(|| self.stale_read()) {
             return self.with_needed_faults(Some(whole));
         }
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });

@@ -197,6 +197,13 @@ impl Narrator<'_> {
                 };
                 Phrase::of(name, format!("{write} took effect at {at}: late, but nobody had taken over"))
             }
+            Event::OverwroteOwn { write, newer } => {
+                let (sent, later) = (instant(write.sent), instant(newer.sent));
+                Phrase::of(
+                    name,
+                    format!("write from {sent} took effect at {at}, after its write from {later}"),
+                )
+            }
             Event::Unlocked => by(format!("wrote at {at} without the lock, while another worker held it")),
             Event::Rejected(write) => {
                 Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))

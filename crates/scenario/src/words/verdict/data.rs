@@ -117,7 +117,7 @@ impl Assessor<'_> {
                 matches!(finding, Finding::Duplicates | Finding::Corruption | Finding::StaleAccepted);
             let with_result = if is_of_stale_write {
                 self.stale_accepted()
-            } else if finding == Finding::UnlockedInOrder && !findings.first().is_unsafe() {
+            } else if finding == Finding::UnlockedInOrder && !findings.first().spoils_data() {
                 self.unlocked_in_order()
             } else {
                 None
@@ -132,9 +132,11 @@ impl Assessor<'_> {
         let worst =
             self.stale_writes().filter(|write| write.accepted).min_by_key(|write| !write.corrupting)?;
         let text = format!("{} accepted", plural(self.verdict.stale_accepted, "stale write", "stale writes"));
+        let overwrites_own_value =
+            |write: &Write| self.activity.facts.overwrites_own_value(write, self.activity.topology);
         Some(if self.verdict.duplicates > 0 {
             format!("{text}: {}", self.repeats())
-        } else if self.corruptions().next().is_some() {
+        } else if self.corruptions().next().is_some() || self.stale_writes().any(overwrites_own_value) {
             format!("{text}: {}", self.acceptance(worst))
         } else if let Some(decisions) = self.decisions_and_retry(worst) {
             format!("{text}, which overwrote nothing: {decisions}")
@@ -161,6 +163,7 @@ impl Assessor<'_> {
             Finding::UnlockedWrite | Finding::UnlockedInOrder => {
                 format!("{} accepted without the lock", plural(verdict.unlocked_accepted, "write", "writes"))
             }
+            Finding::OwnOverwrite => self.own_overwrites()?,
             Finding::LostWrite => {
                 format!("{} lost", plural(lost_writes, "acknowledged write", "acknowledged writes"))
             }
@@ -178,6 +181,17 @@ impl Assessor<'_> {
             }
             Finding::StaleRead => plural(verdict.stale_reads, "stale read", "stale reads"),
             _ => return None,
+        })
+    }
+
+    fn own_overwrites(&self) -> Option<String> {
+        let mut writes = self.activity.facts.own_overwrites(self.activity.topology);
+        let first = writes.next()?;
+        let (owner, store) = (possessive(self.name(first.worker)), self.name(first.store));
+        let text = format!("{owner} delayed write replaced its own newer value in {store}");
+        Some(match writes.count() as u64 {
+            0 => text,
+            more => format!("{text}, one of {} such writes", count(more + 1)),
         })
     }
 

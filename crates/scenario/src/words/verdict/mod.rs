@@ -40,6 +40,7 @@ pub(crate) struct Summary {
     pub(super) outage: Option<String>,
     /// Two workers that worked at once, if that gives the run its colour.
     pub(super) at_once: Option<String>,
+    own_overwrite: Option<String>,
     unjudged_reads: Option<String>,
 }
 
@@ -59,6 +60,7 @@ impl Summary {
         Self {
             lead: assessor.summary(findings.first(), assessment),
             unjudged_reads: assessor.unjudged_reads(assessment),
+            own_overwrite: assessor.further_overwrite(findings),
             outage: assessor.outage(findings),
             at_once: (rating == Rating::ConcurrentWork).then(|| assessor.concurrent_work() + "."),
         }
@@ -71,7 +73,8 @@ impl Summary {
 
     /// Returns the other sentences.
     pub(crate) fn besides(&self) -> Option<String> {
-        let all = self.at_once.iter().chain([&self.lead]).chain(&self.outage).chain(&self.unjudged_reads);
+        let further = [&self.own_overwrite, &self.outage, &self.unjudged_reads].into_iter().flatten();
+        let all = self.at_once.iter().chain([&self.lead]).chain(further);
         all.skip(1).cloned().reduce(|first, second| format!("{first} {second}"))
     }
 }
@@ -88,6 +91,6 @@ pub(crate) fn setback(assessor: &Assessor<'_>) -> String {
 /// See [`Focus::risk`](crate::Focus::risk).
 pub(crate) fn risk(assessor: &Assessor<'_>, finding: Finding) -> Option<String> {
     let store = assessor.unchecked_store()?;
-    let is_shown_by_run = finding.is_unsafe() || assessor.verdict.stale_accepted > 0;
+    let is_shown_by_run = finding.spoils_data() || assessor.verdict.stale_accepted > 0;
     (!is_shown_by_run).then(|| format!("No damage in this run, but {store} accepts every write."))
 }

@@ -39,6 +39,12 @@ impl Assessor<'_> {
         Some(outage.or_else(|| self.change_of_leader(findings))? + ".")
     }
 
+    /// Returns the sentence about a write that replaced its worker's own value, if that is not the first finding.
+    pub(super) fn further_overwrite(&self, findings: &Findings) -> Option<String> {
+        let finding = findings.iter().skip(1).find(|finding| *finding == Finding::OwnOverwrite)?;
+        Some(self.lead(finding)? + ".")
+    }
+
     /// Describes the overlap of a schedule's runs, if that is the finding's name.
     pub(in crate::words) fn overlap_of_runs(&self, finding: Finding) -> Option<String> {
         let write = match finding {
@@ -113,6 +119,7 @@ impl Assessor<'_> {
                 let lost_update = self.lost_update().map_or_else(String::new, |text| format!(": {text}"));
                 capitalised(&self.anomaly(finding)?) + &lost_update
             }
+            Finding::OwnOverwrite => self.anomaly(finding)?,
             Finding::UnlockedWrite
             | Finding::LostWrite
             | Finding::ValidRejected
