@@ -52,6 +52,18 @@ fn a_version_from_before_the_work_does_none_even_if_the_old_holder_took_it_late(
 }
 
 #[test]
+fn a_successor_that_rereads_after_its_work_loses_the_stale_update() {
+    let update = "{ read = 'db' }, { work = '2s' }, { write = 'db' }";
+    for (last_steps, data) in [("", Data::Intact), ("{ read = 'db' },", Data::Damaged)] {
+        let program = format!(
+            "[{{ acquire = 'job' }}, {{ read = 'db' }}, {{ work = '15s' }}, {last_steps} {{ write = 'db' }}]"
+        );
+        let run = paused("versioned-row", update, &[("worker.B.program", &program)]);
+        assert_eq!((run.verdict.corrupting, run.verdict.duplicates, run.assessment.data), (1, 0, data));
+    }
+}
+
+#[test]
 fn a_job_that_stalls_after_an_accepted_stale_write_has_intact_data() {
     let job = "{ read = 'db' }, { items = 4, steps = [{ work = '2s' }, { write = 'db' }] }";
     let changes = [

@@ -5,3 +5,4 @@ mod causes;
 mod compare_and_set;
 mod judgement;
 mod own_overwrites;
+mod unlocked_writes;

@@ -106,7 +106,18 @@ impl<'a> Assessor<'a> {
         for steps in worker.iter().flat_map(|worker| [&worker.program, &worker.shutdown]).flatten() {
             walk.follow(steps, self.name(write.store));
         }
-        (has_read || has_claimed) && !walk.writes_old_work
+        let resends_old_work = walk.rereads_without_work && self.follows_rejection(write);
+        (has_read || has_claimed) && !walk.writes_old_work && !resends_old_work
+    }
+
+    /// Returns true if the store has rejected the writer's previous item, and the writer has just gone on.
+    fn follows_rejection(&self, write: &Write) -> bool {
+        let facts = self.activity.facts;
+        let previous = facts.writes_before(write).iter().rfind(|own| {
+            (own.worker, own.store) == (write.worker, write.store)
+                && matches!(own.kind, WriteKind::Item { .. })
+        });
+        previous.is_some_and(|previous| !previous.accepted && !facts.begins_pass_between(previous, write))
     }
 
     /// Returns the write that the store has rejected because it had accepted this stale or unlocked one.
@@ -150,6 +161,10 @@ struct Walk {
     has_read_again: bool,
     /// True if some write has a version that is newer than its work.
     writes_old_work: bool,
+    /// True if some write has followed work.
+    has_written_work: bool,
+    /// True if a later write takes a new version without new work. After a rejection, it has the old result.
+    rereads_without_work: bool,
 }
 
 impl Walk {
@@ -176,7 +191,8 @@ impl Walk {
     }
 
     fn begin(&mut self) {
-        *self = Self { writes_old_work: self.writes_old_work, ..Self::default() };
+        let Self { writes_old_work, has_written_work, rereads_without_work, .. } = *self;
+        *self = Self { writes_old_work, has_written_work, rereads_without_work, ..Self::default() };
     }
 
     fn read(&mut self) {
@@ -188,6 +204,9 @@ impl Walk {
     fn write(&mut self) {
         let reads_last = self.has_read && self.worked_before_read && !self.worked_after_read;
         self.writes_old_work |= reads_last || self.has_read_again;
+        let has_worked = self.worked_before_read || self.worked_after_read;
+        self.rereads_without_work |= self.has_written_work && self.has_read && !has_worked;
+        self.has_written_work |= has_worked;
         self.begin();
     }
 }
