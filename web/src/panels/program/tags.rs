@@ -94,7 +94,8 @@ fn outcome(run: &Run, write: &Write) -> Tag {
             ("stale, accepted", if write.does_damage() && run.assessment.is_unsafe { "bad" } else { "warn" })
         }
         (true, false) => ("stale, rejected", "good"),
-        (false, true) => (if write.duplicates > 0 { "applied again" } else { "without the lock" }, "bad"),
+        (false, true) if write.duplicates > 0 => ("applied again", "bad"),
+        (false, true) => ("without the lock", if run.assessment.is_unsafe { "bad" } else { "warn" }),
         (false, false) if write.is_wrongly_rejected(&run.facts, &run.topology) => ("rejected", "warn"),
         (false, false) => ("rejected", "good"),
     };
