@@ -17,8 +17,10 @@ use crate::plain_words::has_no_keys;
 use crate::playground::is_at_goal;
 use crate::site::Site;
 
-const RELEASES: [&str; 9] =
-    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0", "3a7c049d"];
+const RELEASES: [&str; 10] = [
+    "b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0", "3a7c049d",
+    "331be150",
+];
 /// Number of the first releases, which stored one document instead of a list.
 const WITHOUT_LIST: usize = 4;
 /// Beginning of the key of a scenario in the list.
@@ -298,6 +300,26 @@ fn a_continued_run_keeps_its_duration_and_the_chapters_their_progress() {
         assert_eq!(shown.get("duration").as_deref(), Some("46s"));
         assert_eq!(page.attrs(".places > .done", "value").await, ["1"]);
         keeps_progress(&page, &saved).await;
+        opens_whole(&page, id, entry).await;
+    });
+}
+
+/// The state is that after the chapters 1, 2 and 4, at the goal to which the second has led. Each has a line under its name.
+#[test]
+fn the_chapters_keep_their_progress_by_name() {
+    in_browser("released-names", Site::of(dist()), async |page| {
+        let saved = state("331be150", "local-storage.json");
+        let entries = entries(&saved);
+        load(&page, &saved).await;
+        is_at_goal(&page, "clock").await;
+        assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "4"]);
+        keeps_progress(&page, &saved).await;
+        page.open_tab("words").await;
+        editor_has(&page, "the saved goal", &text(&entries[&saved["fencepost-start"]]["text"])).await;
+        page.click("#playground-on").await;
+        page.element(".places > [value='3'][aria-current]").await;
+        let edited = entries.iter().find(|(_, entry)| entry["story"] == "early-expiry");
+        let (id, entry) = edited.expect("the second chapter has an edit");
         opens_whole(&page, id, entry).await;
     });
 }

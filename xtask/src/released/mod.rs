@@ -13,7 +13,7 @@ use crate::process::Program;
 use crate::project::Project;
 
 /// Commit of the latest release.
-pub(crate) const LATEST: &str = "3a7c049d57f7e140a94d2807996ffd1bdb1efb22";
+pub(crate) const LATEST: &str = "331be150a45db6f086dd3b2efdf4b821ec15ac56";
 
 /// Returns false in a shallow clone or an archive of the sources.
 pub(crate) fn is_in_history(project: &Project, commit: &str) -> bool {

@@ -10,13 +10,14 @@ use crate::project::Project;
 use crate::workspace;
 
 /// Releases whose programs must compile.
-pub(crate) const COMMITS: [&str; 7] = [
+pub(crate) const COMMITS: [&str; 8] = [
     "a67416dfdac1404e8d41d64628040b95f0b037a7",
     "0bcccf22fbaae9699be3424080aeddba3f4a35ee",
     "f6b1ee8b848d551ba522a8760a90d58d8b459d9e",
     "7034d8b4a4c73b20386035dd4c414e34eb41fd66",
     "f4262545d7a0aacc4ea5f33208fa0056fef069c5",
     "0562c3a022d4dc51f3db12392f7b16588e190346",
+    "3a7c049d57f7e140a94d2807996ffd1bdb1efb22",
     LATEST,
 ];
 /// Folders of the release's programs, and of the files that they include.

@@ -259,6 +259,8 @@ programs! {
     chapters_of_f4262545 "f4262545/programs/chapters.rs",
     bands_of_0562c3a0 "0562c3a0/programs/bands.rs",
     paths_of_3a7c049d "3a7c049d/programs/paths.rs",
+    logs_of_331be150 "331be150/programs/logs.rs",
+    table_of_331be150 "331be150/programs/table.rs",
 }
 
 #[test]

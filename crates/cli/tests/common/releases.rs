@@ -6,9 +6,12 @@ use std::path::{Path, PathBuf};
 
 use super::root;
 
-pub(crate) fn releases() -> [PathBuf; 9] {
-    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0", "3a7c049d"]
-        .map(|commit| root().join("tests/released").join(commit))
+pub(crate) fn releases() -> [PathBuf; 10] {
+    [
+        "b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0",
+        "3a7c049d", "331be150",
+    ]
+    .map(|commit| root().join("tests/released").join(commit))
 }
 
 pub(crate) fn read(release: &Path, file: &str) -> String {
