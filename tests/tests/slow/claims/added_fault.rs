@@ -3,13 +3,14 @@
 use document::Value;
 use document::limits::{HORIZON_MAX, PPM_MIN};
 use document::model::{Client, Scenario, Worker};
-use explore::{AddedFault, Condition, Failure, Statement};
+use explore::{AddedFault, Claim, Condition, Failure, Statement};
 use kernel::{Rng, Span};
 use scenario::Run;
 use scenario::facts::{Belief, Loss};
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
 use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, round_trip, size, split};
+use super::ends::Ends;
 use super::excuse::Excuse;
 use super::judge::{holders, lost_at, takeover};
 use super::refuter::{Refutation, Refuter};
@@ -19,6 +20,54 @@ const ID: &str = "added";
 
 /// Number of faults that are tried on one draw of the seed and the starts.
 const FAULTS_PER_WORLD: u64 = 4;
+
+/// Number of further runs in which one of those faults ends next to an event.
+const ENDS_PER_WORLD: u64 = 1;
+/// The same if the workers stay as they are. That saves making a new world and its run.
+const ENDS_PER_KEPT_WORLD: u64 = 3;
+
+/// One draw of the seed and the starts.
+struct World {
+    draft: Draft,
+    /// The run without faults.
+    calm: Run,
+}
+
+impl World {
+    fn of(draft: Draft) -> Option<Self> {
+        Some(Self { calm: draft.run()?, draft })
+    }
+}
+
+/// A fault that was drawn for a world.
+#[derive(Clone, Copy)]
+struct Drawn<'a> {
+    kind: AddedFault,
+    /// The hold at which the fault is aimed.
+    belief: &'a Belief,
+    at: Micros,
+    /// In microseconds or parts per million.
+    size: Option<u64>,
+    /// True if the run lasts ten times as long as it needs to.
+    is_long: bool,
+}
+
+/// A run with a drawn fault.
+struct Tried {
+    draft: Draft,
+    run: Run,
+    /// The same document without the fault.
+    without: Draft,
+}
+
+/// Returns true if the size of a fault is the time until it ends.
+const fn has_length(kind: AddedFault) -> bool {
+    !matches!(kind, AddedFault::Latency | AddedFault::Stop) && !is_clock(kind)
+}
+
+const fn is_clock(kind: AddedFault) -> bool {
+    matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift)
+}
 
 /// The document without faults, and the roles in it.
 struct Cast {
@@ -101,6 +150,26 @@ impl Cast {
             }
         }
         draft
+    }
+
+    /// Simulates a world with a fault, for long enough to judge the claim. `rng` chooses what the fault leaves open,
+    /// such as a server or the sides of a split. `None` if the document is invalid with it.
+    fn with_fault(&self, rng: &mut Rng, claim: &Claim, world: &World, fault: Drawn<'_>) -> Option<Tried> {
+        let (Drawn { kind, belief, at, size, is_long }, calm) = (fault, &world.calm);
+        let bound = match claim.statement {
+            Statement::TakeoverWithin(bound)
+            | Statement::OverlapWithin(bound)
+            | Statement::IdleWithin(bound) => bound.as_micros(),
+            _ => 0,
+        };
+        let faults = self.faults(rng, kind, calm.name(belief.worker), at, size, bound)?;
+        let lasts = if is_clock(kind) { 0 } else { size.unwrap_or(0) };
+        let needed = (at + lasts + 2 * bound + 3 * self.lease + 10 * SECOND).max(micros(calm.end()));
+        let duration = (needed * if is_long { 10 } else { 1 }).min(affordable(calm));
+        let without =
+            if claim.scope.duration.is_some() { world.draft.clone() } else { world.draft.lasting(duration) };
+        let draft = without.clone().with_items("fault", &faults)?;
+        Some(Tried { run: draft.run()?, without, draft })
     }
 
     /// Returns the faults as TOML. `size` is in microseconds or parts per million.
@@ -225,32 +294,70 @@ impl Refuter<'_> {
             })?;
         }
         let Some(cast) = Cast::of(&calm, &self.claim.conditions) else { return Ok(()) };
+        let mut world = None;
         for index in 0..self.draws.div_ceil(FAULTS_PER_WORLD) {
-            let world = if index == 0 || self.claim.scope.keeps_workers {
-                cast.draft.clone()
-            } else {
-                cast.world(&mut self.rng)
-            };
+            let is_own = index == 0 || self.claim.scope.keeps_workers;
+            let draft = if is_own { cast.draft.clone() } else { cast.world(&mut self.rng) };
             if kind == AddedFault::Job {
-                self.try_job(&cast, &world)?;
-            } else if let Some(run) = world.run() {
-                for fault in 0..FAULTS_PER_WORLD {
-                    self.try_fault(&cast, (&world, &run), kind, (index, fault)).map_or(Ok(()), Err)?;
-                }
+                self.try_job(&cast, &draft)?;
+                continue;
+            }
+            if !is_own || world.is_none() {
+                world = World::of(draft);
+            }
+            if let Some(world) = &world {
+                self.try_world(&cast, world, kind, index)?;
             }
         }
         Ok(())
     }
 
-    /// Checks one fault. In each world one fault hits an acquisition, and in every second one a run is ten times
-    /// as long.
-    fn try_fault(
+    /// Checks the faults of one world. Then ends those that had the longest length next to events of their runs.
+    fn try_world(
         &mut self,
         cast: &Cast,
-        (world, calm): (&Draft, &Run),
+        world: &World,
+        kind: AddedFault,
+        index: u64,
+    ) -> Result<(), Refutation> {
+        let lengths = self.sizes_under_limit().filter(|(least, most)| has_length(kind) && least < most);
+        let mut longest = Vec::new();
+        for nth in 0..FAULTS_PER_WORLD {
+            let Some(fault) = self.draw_fault(cast, &world.calm, kind, (index, nth)) else { continue };
+            // A copy of the generator chooses the same target again.
+            let targets = self.rng;
+            let Some(tried) = cast.with_fault(&mut self.rng, self.claim, world, fault) else { continue };
+            self.judge(world, fault, &tried).map_or(Ok(()), Err)?;
+            if let Some(lengths) = lengths.filter(|(_, most)| fault.size == Some(*most)) {
+                let ends = match kind {
+                    AddedFault::DelayedWrite => {
+                        Ends::of_delay(&tried.run, fault.belief.worker, fault.at, lengths)
+                    }
+                    _ => Ends::of(&tried.run, fault.at, lengths),
+                };
+                longest.push((fault, targets, ends));
+            }
+        }
+        for _ in 0..if self.claim.scope.keeps_workers { ENDS_PER_KEPT_WORLD } else { ENDS_PER_WORLD } {
+            let Some((fault, targets, ends)) = pick(&mut self.rng_of_ends, &longest) else { break };
+            let Some(length) = ends.draw(&mut self.rng_of_ends) else { continue };
+            let (fault, mut targets) = (Drawn { size: Some(length), is_long: false, ..*fault }, *targets);
+            if let Some(tried) = cast.with_fault(&mut targets, self.claim, world, fault) {
+                self.judge(world, fault, &tried).map_or(Ok(()), Err)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Draws one fault. In each world one fault hits an acquisition, and in every second one a run is ten times
+    /// as long.
+    fn draw_fault<'a>(
+        &mut self,
+        cast: &Cast,
+        calm: &'a Run,
         kind: AddedFault,
         (world_index, index): (u64, u64),
-    ) -> Option<Refutation> {
+    ) -> Option<Drawn<'a>> {
         let (scope, sizes) = (&self.claim.scope, self.sizes_under_limit());
         let rng = &mut self.rng;
         // A worker that gets the lock only after the last start is not the holder during any of them.
@@ -259,11 +366,10 @@ impl Refuter<'_> {
         let is_chosen = |belief: &&Belief| cast.is_holder(calm, belief) && is_in_scope(belief);
         let beliefs: Vec<_> = calm.facts.beliefs.iter().filter(is_chosen).collect();
         let belief = *if one_in(rng, 2) { beliefs.first() } else { pick(rng, &beliefs) }?;
-        let is_clock = matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift);
         let is_long = index == 0 && world_index % 2 == 0;
         let mut at = match index {
-            1 if !is_clock => during_acquisition(rng, calm, belief, world_index),
-            2 if is_clock => rng.below(micros(belief.from) + 1),
+            1 if !is_clock(kind) => during_acquisition(rng, calm, belief, world_index),
+            2 if is_clock(kind) => rng.below(micros(belief.from) + 1),
             _ => instant(rng, calm, belief),
         };
         if self.claim.conditions.contains(&Condition::GrantIsKnown) {
@@ -273,31 +379,21 @@ impl Refuter<'_> {
             at = if (first..=last).contains(&at) { at } else { between(rng, first, last) };
         }
         let size = sizes.map(|sizes| size(rng, sizes));
-        if size == Some(0) {
-            return None;
-        }
-        let bound = match self.claim.statement {
-            Statement::TakeoverWithin(bound)
-            | Statement::OverlapWithin(bound)
-            | Statement::IdleWithin(bound) => bound.as_micros(),
-            _ => 0,
-        };
-        let faults = cast.faults(rng, kind, calm.name(belief.worker), at, size, bound)?;
-        let lasts = size.filter(|_| !is_clock).unwrap_or(0);
-        let needed = (at + lasts + 2 * bound + 3 * cast.lease + 10 * SECOND).max(micros(calm.end()));
-        let duration = (needed * if is_long { 10 } else { 1 }).min(affordable(calm));
-        let world = if scope.duration.is_some() { world.clone() } else { world.lasting(duration) };
-        let draft = world.clone().with_items("fault", &faults)?;
-        let run = draft.run()?;
+        (size != Some(0)).then_some(Drawn { kind, belief, at, size, is_long })
+    }
+
+    /// Returns the refutation if the run with a fault contradicts the claim.
+    fn judge(&mut self, world: &World, fault: Drawn<'_>, tried: &Tried) -> Option<Refutation> {
+        let (Drawn { kind, belief, .. }, Tried { without, draft, run }) = (fault, tried);
         let reason = match self.claim.statement {
             // "The holder keeps the lock" is about a worker that holds it when the fault begins.
             Statement::Never(Failure::Lost) => {
                 let began = micros(run.facts.blocks.first()?.from);
-                let held = holders(&run, began)
+                let held = holders(run, began)
                     .find(|held| held.worker == belief.worker && held.lock == belief.lock)?;
                 self.judged += 1;
-                let lost = lost_at(&run, held)?;
-                let without = world.run()?;
+                let lost = lost_at(run, held)?;
+                let without = without.run()?;
                 let is_same = |other: &&Belief| (other.worker, other.from) == (held.worker, held.from);
                 let is_lost_anyway = without
                     .facts
@@ -312,16 +408,16 @@ impl Refuter<'_> {
                 format!("{} loses the lock at {}", run.name(held.worker), text(lost))
             }
             Statement::TakeoverWithin(_) => {
-                self.judged += u64::from(takeover(&run).is_some());
-                let reason = self.counted_contradiction(&run)?;
+                self.judged += u64::from(takeover(run).is_some());
+                let reason = self.counted_contradiction(run)?;
                 // A holder that loses its lock at that instant anyway has nothing to release when it stops.
                 let end = |run: &Run| {
                     let mut beliefs = run.facts.beliefs.iter();
                     beliefs.find(|same| (same.worker, same.from) == (belief.worker, belief.from))?.ended
                 };
                 let is_lost_anyway = kind == AddedFault::Stop
-                    && end(&run).is_some_and(|(_, why)| why != Loss::Released)
-                    && end(&run) == end(calm);
+                    && end(run).is_some_and(|(_, why)| why != Loss::Released)
+                    && end(run) == end(&world.calm);
                 if is_lost_anyway {
                     self.excuse(Excuse::LostAnyway);
                     return None;
@@ -330,15 +426,15 @@ impl Refuter<'_> {
             }
             _ => {
                 self.judged += 1;
-                let reason = self.counted_contradiction(&run)?;
-                if self.contradiction(&world.run()?).is_some() {
+                let reason = self.counted_contradiction(run)?;
+                if self.contradiction(&without.run()?).is_some() {
                     self.excuse(Excuse::FailsAnyway);
                     return None;
                 }
                 reason
             }
         };
-        Some(Refutation::new(reason, &draft))
+        Some(Refutation::new(reason, draft))
     }
 
     /// Checks a job of a drawn length. The length is the whole time under the lock, so it includes the writes.

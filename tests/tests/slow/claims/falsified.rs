@@ -7,6 +7,7 @@ use explore::{
 use kernel::Span;
 
 use super::commands::claims;
+use super::draft::{MILLISECOND, micros};
 use super::excuse::Excuse;
 use super::refuter::Refuter;
 
@@ -72,6 +73,62 @@ fn limits_that_are_too_high_are_refuted() {
     ] {
         let up_to = |most| claim(Varied::Added(fault), Some((0, most)), Statement::Never(failure));
         assert_eq!((is_refuted(&up_to(holds)), is_refuted(&up_to(fails))), (false, true), "{fault:?}");
+    }
+}
+
+/// Returns the claim of a cell of `compare` or `fix`: no length up to 20 s does damage, at any start in the first 6 s.
+fn no_damage(fault: AddedFault) -> Claim {
+    let sizes = (fault != AddedFault::Stop).then_some((1, 20_000));
+    let mut claim = sampled(claim(Varied::Added(fault), sizes, Statement::Never(Failure::Damage)));
+    (claim.scope.starts, claim.scope.keeps_workers) = (Some((Span::ZERO, Span::from_secs(6))), true);
+    claim
+}
+
+/// The workers ignore the loss of their lock, and write once more after they have released it in a shutdown.
+#[test]
+fn cells_without_damage_are_refuted_unless_the_store_has_a_fence() {
+    let shutdown = r#"[{ release = "m" }, { work = "2500ms" }, { write = "db" }]"#;
+    let careless = [set("worker.A.on_lock_loss", "ignore"), set("worker.A.shutdown", shutdown)].concat();
+    let fence =
+        [set("lock.token", "counter"), set("lock.persistence", "always"), set("store.db.kind", "fenced-row")];
+    for fault in [
+        AddedFault::Failover,
+        AddedFault::Restart,
+        AddedFault::Partition,
+        AddedFault::Split,
+        AddedFault::DelayedWrite,
+        AddedFault::Stop,
+    ] {
+        let mut claim = no_damage(fault);
+        claim.subject.clone_from(&careless);
+        let found = Refuter::new(&claim, 48).attack(&document()).err().map(|found| found.reason);
+        assert_eq!(found.as_deref(), Some("the run has Damage"), "{fault:?}");
+        claim.subject.extend(fence.concat());
+        assert!(!is_refuted(&claim), "{fault:?}");
+    }
+}
+
+/// Only a pause that ends between 30 ms and 60 ms before the lease does damage. Fewer than one in 600 random lengths do that.
+#[test]
+fn damage_that_needs_a_particular_end_is_found() {
+    let document = Document::parse(include_str!("inputs/distant-store.toml")).unwrap();
+    let varied = Varied::OwnFault { id: "f".to_owned(), any_point: false };
+    let mut own = sampled(claim(varied, Some((0, 20_000)), Statement::Never(Failure::Damage)));
+    own.scope.starts = Some((Span::ZERO, Span::from_secs(4)));
+    own.subject = set("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "1s", for = "15s" }]"#);
+    for (claim, id) in [(no_damage(AddedFault::Pause), "added"), (own, "f")] {
+        let found = Refuter::new(&claim, 256).attack(&document).expect_err(id);
+        assert_eq!(found.reason, "the run has Damage");
+        let run = found.draft.run().unwrap();
+        let (resumed, (expired, _)) =
+            (run.facts.blocks[0].until.unwrap(), run.facts.leases[0].ended.unwrap());
+        let early = micros(expired).checked_sub(micros(resumed));
+        assert!(
+            early.is_some_and(|early| (30 * MILLISECOND..=60 * MILLISECOND).contains(&early)),
+            "{id}: {resumed:?}, {expired:?}"
+        );
+        let longest = found.draft.with(&format!("fault.{id}.for"), "20s").unwrap();
+        assert!(!longest.run().unwrap().assessment.is_unsafe, "{id}");
     }
 }
 

@@ -27,6 +27,7 @@ mod commands;
 mod documents;
 mod draft;
 mod draw;
+mod ends;
 mod excuse;
 mod falsified;
 mod generated;

@@ -4,11 +4,15 @@ use document::model::FaultKind;
 
 use super::draft::{Draft, MILLISECOND, Micros, text};
 use super::draw::{between, during_acquisition, instant, number, one_in, pause_point, pick, size};
+use super::ends::Ends;
 use super::excuse::Excuse;
 use super::refuter::{Refutation, Refuter};
 
 /// Number of values that are drawn from a range. A document has many ranges.
 const RANGE_DRAWS: u64 = 10;
+
+/// Number of drawn faults of which one is run again with its end next to an event.
+const DRAWS_PER_END: usize = 8;
 
 /// Returns a time in whole milliseconds, the steps of a range, unless that is below the range.
 fn in_steps(time: Micros, least: Micros) -> Micros {
@@ -74,9 +78,33 @@ impl Refuter<'_> {
             if any_point && fault.kind() == FaultKind::Pause {
                 draft = draft.and_then(|draft| draft.with(&path("point"), pause_point(rng)));
             }
-            drafts.extend(draft);
+            drafts.extend(draft.map(|draft| (at, draft)));
         }
-        self.check_all(&drafts, is_share)
+        let (starts, drafts): (Vec<_>, Vec<_>) = drafts.into_iter().unzip();
+        self.check_all(&drafts, is_share)?;
+        // Aimed ends would distort a share.
+        if !is_share && let Some(lengths) = limit.or(sizes).filter(|(least, most)| least < most) {
+            for (at, draft) in starts.into_iter().zip(drafts).step_by(DRAWS_PER_END) {
+                if let Some(ended) = self.ended_at_event(draft, &path("for"), at, lengths) {
+                    self.check(&ended, false)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the draft with a length at `path` that ends its fault next to an event of the run with the longest one.
+    fn ended_at_event(
+        &mut self,
+        draft: Draft,
+        path: &str,
+        at: Micros,
+        lengths: (Micros, Micros),
+    ) -> Option<Draft> {
+        let longest = draft.with(path, &text(lengths.1))?;
+        let length =
+            Ends::of(&longest.lasting(at + lengths.1).run()?, at, lengths).draw(&mut self.rng_of_ends)?;
+        longest.with(path, &text(length))
     }
 
     /// Returns one random value from each of `count` equal parts of a range.

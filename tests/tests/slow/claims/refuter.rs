@@ -27,6 +27,8 @@ impl Refutation {
 pub(super) struct Refuter<'a> {
     pub(super) claim: &'a Claim,
     pub(super) rng: Rng,
+    /// Draws the ends of faults, so that their number does not change the other draws.
+    pub(super) rng_of_ends: Rng,
     /// Number of runs to draw from a scope with faults.
     pub(super) draws: u64,
     /// Number of runs in the scope that were judged, including the excused ones.
@@ -36,7 +38,8 @@ pub(super) struct Refuter<'a> {
 
 impl<'a> Refuter<'a> {
     pub(super) fn new(claim: &'a Claim, draws: u64) -> Self {
-        Self { claim, rng: crate::sampling::rng(0), draws, judged: 0, excused: Excused::default() }
+        let [rng, rng_of_ends] = [0, 1].map(crate::sampling::rng);
+        Self { claim, rng, rng_of_ends, draws, judged: 0, excused: Excused::default() }
     }
 
     /// Counts a run that contradicts the claim, and does not refute it.
