@@ -2,7 +2,7 @@
 //! elsewhere.
 
 use crate::linear::keep_order;
-use crate::{ProcessId, SimTime};
+use crate::{FaultId, ProcessId, SimTime};
 
 /// Event that a key refers to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,6 +38,19 @@ impl Seq {
     const COUNTER_BITS: u32 = 30;
     /// Placeholder that no key in the queue uses.
     pub(crate) const NONE: Self = Self(u32::MAX);
+    /// Number of tie-breakers that are reserved for faults with a fixed time. So a fault that is added during a run has
+    /// the place that it would have had in the plan.
+    const RESERVED: u32 = 2 << u16::BITS;
+
+    /// Returns the tie-breaker of the backup that a fault restores.
+    pub(crate) const fn of_backup(fault: FaultId) -> Self {
+        Self(2 * fault.0 as u32)
+    }
+
+    /// Returns the tie-breaker of a fault's beginning at a fixed time.
+    pub(crate) const fn of_beginning(fault: FaultId) -> Self {
+        Self(Self::of_backup(fault).0 + 1)
+    }
 }
 
 /// Sort key: 48 bits for the time, 32 for the tie-breaker, 32 for the event. The remaining 16 bits
@@ -72,13 +85,19 @@ const SLOT_BITS: u32 = 15;
 /// Slot that stands for the inbox of a process instead of a timer.
 const INBOX_SLOT: u32 = (1 << SLOT_BITS) - 1;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(crate) struct Queue {
     /// Sorted in descending order, so that the next event is the last element. A list is faster
     /// than a heap here: the queue usually holds tens of events, seldom hundreds, and most new
     /// events are due among the next few.
     keys: Vec<Key>,
     next: u32,
+}
+
+impl Default for Queue {
+    fn default() -> Self {
+        Self { keys: Vec::new(), next: Seq::RESERVED }
+    }
 }
 
 impl Queue {

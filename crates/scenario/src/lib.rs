@@ -35,7 +35,7 @@ pub use deprecated::*;
 pub use explain::outlook::{Outlook, SearchResult};
 pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};
 pub use judge::facts::Facts;
-pub use judge::trial::{Judged, Trial};
+pub use judge::trial::{Judged, StepsReached, Trial};
 pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
 pub use judge::{cancel, facts, logs, verdict};

@@ -202,6 +202,9 @@ pub struct Worker {
     interrupted_write: Option<InterruptedWrite>,
     /// Index of the current step.
     current_step: usize,
+    /// Numbers of the first steps of the program and of the shutdown, up to the furthest one that the worker has begun.
+    program_reached: usize,
+    shutdown_reached: usize,
     /// Number of completed iterations of each loop.
     loop_counts: Vec<u32>,
     /// Number of items written to each store, as the worker knows it.
@@ -223,6 +226,10 @@ pub struct Worker {
     connection: u32,
 }
 
+fn actions(ops: &[Op]) -> usize {
+    ops.iter().filter(|op| op.is_action()).count()
+}
+
 impl Worker {
     pub fn new(config: Rc<WorkerConfig>) -> Self {
         Self::with_library(config, LibraryBehavior::default())
@@ -240,6 +247,8 @@ impl Worker {
             shutdown: None,
             interrupted_write: None,
             current_step: 0,
+            program_reached: 0,
+            shutdown_reached: 0,
             loop_counts: vec![0; program::loops(&config.program).max(program::loops(&config.shutdown))],
             progress: Vec::new(),
             effects_written: 0,
@@ -306,10 +315,16 @@ impl Worker {
         if self.waiting.is_before_program() || matches!(self.waiting, Waiting::Stopped | Waiting::Done) {
             return None;
         }
-        let actions = |ops: &[Op]| ops.iter().filter(|op| op.is_action()).count();
         let before = if self.shutdown.is_some() { actions(&self.config.program) } else { 0 };
         let is_at_action = self.program().get(self.current_step)?.is_action();
         is_at_action.then(|| before + actions(&self.program()[..self.current_step]))
+    }
+
+    /// Returns the numbers of the first steps of the program and of the shutdown, up to the furthest one that the worker has
+    /// begun since its process started. Loops and jumps do not count.
+    pub fn actions_reached(&self) -> [usize; 2] {
+        let WorkerConfig { program, shutdown, .. } = &*self.config;
+        [actions(&program[..self.program_reached]), actions(&shutdown[..self.shutdown_reached])]
     }
 
     /// Returns the steps that the worker runs: its program or its shutdown steps.

@@ -123,6 +123,9 @@ impl Worker {
                 self.close_connections(out);
                 return self.await_schedule(now, out);
             };
+            let reached =
+                if self.shutdown.is_some() { &mut self.shutdown_reached } else { &mut self.program_reached };
+            *reached = (*reached).max(self.current_step + 1);
             if self.must_wait_for_lock(op, now, out) {
                 self.waiting = Waiting::Jeopardy;
                 return;

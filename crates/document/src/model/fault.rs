@@ -104,6 +104,11 @@ macro_rules! faults {
             pub fn span(&self) -> Option<Dur> {
                 match self { $(Self::$name(fault) => fault.span),* }
             }
+            /// Sets the start and the duration. They are not checked against the limits of a document.
+            pub fn set_times(&mut self, at: At, span: Option<Dur>) {
+                let (own_at, own_span) = match self { $(Self::$name(fault) => (&mut fault.at, &mut fault.span)),* };
+                (*own_at, *own_span) = (at, span);
+            }
             /// Returns the kind of message that a network fault affects; `None` if it affects all.
             pub fn messages(&self) -> Option<MessageKind> {
                 match self {

@@ -7,6 +7,7 @@ mod effects;
 mod faults;
 mod host_probes;
 mod monitors;
+mod planning;
 mod targets;
 
 use std::ops::Range;
@@ -22,7 +23,7 @@ use crate::process::Process;
 use crate::queue::{Due, Queue, Rank};
 use crate::{
     Anchor, Clock, Fault, FaultId, Health, Machine, MachineTypes, Now, Rate, RecordId, Rng, SimTime, Span,
-    StartReason, Stream, Trace, Trigger,
+    StartReason, Stream, Trace,
 };
 
 /// Queued event other than a timer or a message.
@@ -56,8 +57,8 @@ struct Envelope<D: MachineTypes> {
     refused: bool,
 }
 
-/// Parts of the plan that never change during the simulation.
-#[derive(Debug)]
+/// Parts of the plan that no event changes.
+#[derive(Clone, Debug)]
 struct StaticPlan<M: Machine> {
     host_connections: Range<u64>,
     probe_relays: Vec<ProcessId>,
@@ -67,7 +68,7 @@ struct StaticPlan<M: Machine> {
     seed: u64,
     horizon: SimTime,
     /// Machines as planned, before their first start.
-    initial_machines: Vec<M>,
+    initial_machines: Rc<[M]>,
     faults: Vec<Fault<M::Types>>,
     /// Operator's commands.
     commands: Vec<<M::Types as MachineTypes>::Msg>,
@@ -217,7 +218,7 @@ impl<M: Machine> World<M> {
                 close_retransmission,
                 seed,
                 horizon,
-                initial_machines,
+                initial_machines: initial_machines.into(),
                 faults,
                 commands,
                 host_connections,
@@ -226,7 +227,9 @@ impl<M: Machine> World<M> {
                 rates: hosts.iter().map(|spec| spec.rate).collect(),
             }),
         };
-        world.schedule_faults();
+        for number in 0..world.static_plan.faults.len() {
+            world.schedule_fault(FaultId(number as u16));
+        }
         for index in 0..world.processes.len() {
             let process = ProcessId(index as u16);
             let machine = world.started(process, StartReason::First);
@@ -234,23 +237,6 @@ impl<M: Machine> World<M> {
             world.schedule_inbox(process);
         }
         world
-    }
-
-    fn schedule_faults(&mut self) {
-        let static_plan = self.static_plan.clone();
-        for (number, fault) in static_plan.faults.iter().enumerate() {
-            let id = FaultId(number as u16);
-            if let crate::FaultAction::Restore { backup_at, .. } = fault.kind {
-                self.schedule(backup_at, Rank::Fault, Payload::Backup(id));
-            }
-            match &fault.at {
-                Trigger::At(at) => self.schedule(*at, Rank::Fault, Payload::BeginFault(id, RecordId::NONE)),
-                Trigger::After(anchor) => {
-                    let (anchor, last_seen) = (anchor.clone(), LastEvent::default());
-                    self.anchored_faults.push(AnchoredFault { fault: id, anchor, seen: 0, last_seen });
-                }
-            }
-        }
     }
 
     fn started(&self, process: ProcessId, start: StartReason) -> M {
@@ -280,14 +266,6 @@ impl<M: Machine> World<M> {
             let seq = self.queue.next_seq(Rank::Inbox);
             self.queue.push(self.now, seq, Due::Inbox(process));
         }
-    }
-
-    /// Moves the beginning of a fault that begins at a fixed time. Both times must lie after the
-    /// current one.
-    pub fn move_fault(&mut self, id: FaultId, at: SimTime) {
-        let begins = |payload: &Payload| matches!(payload, Payload::BeginFault(fault, _) if *fault == id);
-        let slot = self.payloads.iter().find(|(_, payload)| begins(payload)).map(|(slot, _)| slot);
-        self.queue.move_payload(slot.expect("the fault has not begun"), at);
     }
 
     /// Handles the next event. If none is due before the end of the simulation, advances to the end

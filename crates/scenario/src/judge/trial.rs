@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use actors::Actor;
 use actors::types::{Note, SimTypes};
+use document::Dur;
 use document::limits::HORIZON_MAX;
 use document::model::{Fault, Lock, Scenario, time_in};
 use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
@@ -13,7 +14,7 @@ use super::reruns::Rerun;
 use crate::judge::assessment::{Assessment, Assessor, Unsettled};
 use crate::judge::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
 use crate::judge::verdict::{Activity, Verdict, verdict};
-use crate::world::topology::{Topology, plan_until};
+use crate::world::topology::{Group, Member, Topology, plan_fault, plan_until};
 
 /// See [`Simulation::STEPS_MAX`](crate::Simulation::STEPS_MAX).
 pub(crate) const STEPS_MAX: u64 = 2_000_000;
@@ -43,9 +44,22 @@ pub struct Judged {
     pub steps: u64,
 }
 
+/// How far a worker has come since its process started. Steps count in the order in which they are written, without the loops
+/// around them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StepsReached {
+    /// Number of the first steps of its program, up to the furthest one that it has begun.
+    pub program: usize,
+    /// The same for its shutdown steps.
+    pub shutdown: usize,
+    /// Index of the step that it runs now. The shutdown steps follow those of the program.
+    pub current: Option<usize>,
+}
+
 /// Simulation without events and snapshots, which records only what the verdict needs.
 ///
-/// A fault can be moved before it begins. So simulations that differ only in the start of a fault
+/// A fault can be added or moved before it begins, and ended early. So simulations that differ only in a fault
 /// can continue copies of the same trial.
 #[derive(Clone, Debug)]
 pub struct Trial {
@@ -126,18 +140,61 @@ impl Trial {
         self.world.move_fault(fault, at);
     }
 
+    /// Adds an enabled fault as the last one of the scenario, which must allow it. Unless the trial has not started, its fixed
+    /// times must lie after [`Trial::now`].
+    pub fn add_fault(&mut self, fault: &Fault) -> FaultId {
+        let mut add_command = |command| self.world.add_command(command);
+        let (planned, of_kernel) = plan_fault(fault, &self.scenario, &self.topology, &mut add_command);
+        Rc::make_mut(&mut self.topology).faults.push(planned);
+        Rc::make_mut(&mut self.scenario).fault.push(fault.clone());
+        self.world.add_fault(of_kernel)
+    }
+
+    /// Gives another length to an active fault with a fixed start. Returns false and changes nothing if the trial cannot
+    /// [continue](World::move_end_of_fault) as one that had this length from the start.
+    #[must_use]
+    pub fn end_fault_after(&mut self, fault: FaultId, length: Span) -> bool {
+        let Some(start) = self.topology.fault(fault).at else { return false };
+        if !self.world.move_end_of_fault(fault, start + length) {
+            return false;
+        }
+        let index = usize::from(fault.0);
+        Rc::make_mut(&mut self.topology).faults[index].span = Some(length);
+        let mut enabled = Rc::make_mut(&mut self.scenario).fault.iter_mut().filter(|fault| fault.enabled());
+        if let Some(stated) = enabled.nth(index) {
+            stated.set_times(stated.at().clone(), Some(Dur(length)));
+        }
+        true
+    }
+
+    pub fn topology(&self) -> &Topology {
+        &self.topology
+    }
+
+    /// Returns how far each worker has come so far, in the order of the scenario.
+    pub fn steps_reached(&self) -> Vec<StepsReached> {
+        let of_worker = |member: &Member| match self.world.machine(member.process) {
+            Actor::Worker(worker) => {
+                let [program, shutdown] = worker.actions_reached();
+                StepsReached { program, shutdown, current: worker.current_action() }
+            }
+            _ => StepsReached::default(),
+        };
+        self.topology.group(Group::Workers).map(of_worker).collect()
+    }
+
     /// Runs to the end and returns the verdict. It is the same as that of
     /// [`simulate`](crate::simulate).
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        verdict(&facts_of(&self.trace, &self.topology, &self.scenario), &self.topology, self.now())
+        verdict(&self.facts(), &self.topology, self.now())
     }
 
     /// Runs to the scenario's duration. Verdict and assessment are the same as those of
     /// [`simulate`](crate::simulate).
     pub fn judge(mut self) -> Judged {
         self.run_until(SimTime::NEVER);
-        self.judge_now(self.is_spent(), false).0
+        self.judge_now(&self.facts(), self.is_spent(), false).0
     }
 
     /// Continues past the scenario's duration until the run has settled, no worker can write or change a lock
@@ -151,8 +208,7 @@ impl Trial {
     /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
     /// need, such as the messages between servers.
     pub fn settle_with_facts(mut self) -> (Judged, Facts) {
-        let judged = self.run_until_settled();
-        (judged, facts_of(&self.trace, &self.topology, &self.scenario))
+        self.settle_in_place()
     }
 
     /// Gives the scenario a longer duration, up to which the trial can then run.
@@ -167,17 +223,18 @@ impl Trial {
             return None;
         }
         let (scenario, topology) = (self.scenario.clone(), self.topology.clone());
-        Some(Rerun {
-            scenario,
-            topology,
-            facts: facts_of(&self.trace, &self.topology, &self.scenario),
-            end: self.now(),
-        })
+        Some(Rerun { scenario, topology, facts: self.facts(), end: self.now() })
     }
 
     pub(super) fn run_until_settled(&mut self) -> Judged {
+        self.settle_in_place().0
+    }
+
+    /// Does the same as [`Trial::settle_with_facts`], and keeps the trial at its end.
+    pub fn settle_in_place(&mut self) -> (Judged, Facts) {
         self.run_until(SimTime::NEVER);
-        let (first, mut is_over) = self.judge_now(self.is_spent(), false);
+        let mut facts = self.facts();
+        let (first, mut is_over) = self.judge_now(&facts, self.is_spent(), false);
         let (mut last, mut further) =
             (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
         let mut awaits_programs = false;
@@ -187,13 +244,14 @@ impl Trial {
             let latest = if self.now() < longer { longer } else { SimTime::NEVER };
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
             self.advance(until);
-            (last, is_over) = self.judge_now(false, false);
+            facts = self.facts();
+            (last, is_over) = self.judge_now(&facts, false, false);
             let why = last.assessment.unsettled;
             awaits_programs |= matches!(why, Some(Unsettled::FaultWaits | Unsettled::LockNotRequested));
             let is_at_limit = until == Plan::<Actor>::HORIZON_MAX
                 || (until >= longer && until >= self.limit(awaits_programs));
             if is_at_limit && why == Some(Unsettled::FaultWaits) && !self.is_spent() {
-                last = self.judge_now(false, true).0;
+                last = self.judge_now(&facts, false, true).0;
             }
             // A lease of a week or more stands for one without expiry.
             let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
@@ -202,7 +260,12 @@ impl Trial {
             further = further.times(3);
         }
         let concurrent_work = last.verdict.concurrent_work;
-        Judged { verdict: Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) }, ..last }
+        let verdict = Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) };
+        (Judged { verdict, ..last }, facts)
+    }
+
+    fn facts(&self) -> Facts {
+        facts_of(&self.trace, &self.topology, &self.scenario)
     }
 
     fn longer(&self) -> SimTime {
@@ -232,10 +295,9 @@ impl Trial {
     }
 
     /// Returns the result so far, and whether a longer run would have the same.
-    fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
-        let facts = facts_of(&self.trace, &self.topology, &self.scenario);
+    fn judge_now(&self, facts: &Facts, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
         let assessor =
-            Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, is_cut_short);
+            Assessor::new(Activity::new(facts, &self.topology, self.now()), &self.scenario, is_cut_short);
         let rows = self
             .topology
             .stores

@@ -9,7 +9,7 @@ use kernel::{
 
 use super::{Topology, group_by_name};
 use actors::Actor;
-use actors::types::{Role, SimTypes};
+use actors::types::{Msg, Role, SimTypes};
 use document::anchor::{self, Verb};
 use document::fault_text::FaultDetails;
 use document::model::{self, At, FaultKind, Names, Scenario};
@@ -75,25 +75,41 @@ pub(super) fn plan_faults(
 ) -> Vec<PlannedFault> {
     let mut planned = Vec::new();
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
-        let at = trigger(fault.at(), topology);
-        let span = fault.span().map(|span| span.0);
-        let action = action(fault, scenario, topology, plan);
-        planned.push(PlannedFault {
-            id: fault.id().into(),
-            kind: fault.kind(),
-            on: process_of(&action),
-            at: match &at {
-                Trigger::At(at) => Some(*at),
-                Trigger::After(_) => None,
-            },
-            after: anchor_text(fault.at()),
-            span,
-            details: details(fault, scenario, topology),
-        });
-        let messages = fault.messages().map(model::MessageKind::name);
-        plan.fault(Fault::<SimTypes> { at, span, kind: action, messages });
+        let (described, of_kernel) =
+            plan_fault(fault, scenario, topology, &mut |command| plan.command(command));
+        planned.push(described);
+        plan.fault(of_kernel);
     }
     planned
+}
+
+/// Stores an operator's command, and returns its index.
+type AddCommand<'a> = dyn FnMut(Msg) -> usize + 'a;
+
+/// Returns the description of a fault, and the kernel's fault.
+pub(crate) fn plan_fault(
+    fault: &model::Fault,
+    scenario: &Scenario,
+    topology: &Topology,
+    add_command: &mut AddCommand<'_>,
+) -> (PlannedFault, Fault<SimTypes>) {
+    let at = trigger(fault.at(), topology);
+    let span = fault.span().map(|span| span.0);
+    let action = action(fault, scenario, topology, add_command);
+    let planned = PlannedFault {
+        id: fault.id().into(),
+        kind: fault.kind(),
+        on: process_of(&action),
+        at: match &at {
+            Trigger::At(at) => Some(*at),
+            Trigger::After(_) => None,
+        },
+        after: anchor_text(fault.at()),
+        span,
+        details: details(fault, scenario, topology),
+    };
+    let messages = fault.messages().map(model::MessageKind::name);
+    (planned, Fault { at, span, kind: action, messages })
 }
 
 fn process_of(action: &FaultAction<Role>) -> Option<ProcessId> {
@@ -209,7 +225,7 @@ fn action(
     fault: &model::Fault,
     scenario: &Scenario,
     topology: &Topology,
-    plan: &mut Plan<Actor>,
+    add_command: &mut AddCommand<'_>,
 ) -> FaultAction<Role> {
     use model::Fault as F;
     let target = |name: &str| target(name, topology);
@@ -232,7 +248,7 @@ fn action(
         F::Crash(f) => FaultAction::Crash { target: target(&f.on), mode: mode(f.mode) },
         F::Failover(f) => FaultAction::Crash { target: failover_target(topology), mode: mode(f.mode) },
         F::Terminate(f) => {
-            let command = plan.command(actors::types::Msg::Terminate);
+            let command = add_command(Msg::Terminate);
             FaultAction::Command { target: target(&f.on), command, command_at_end: None }
         }
         F::ClockJump(f) => FaultAction::ClockJump { target: target(&f.on), by_micros: f.by.0 },
@@ -258,19 +274,19 @@ fn action(
         F::LostWrites(f) => FaultAction::LostWrites { target: target(&f.on) },
         F::PowerOff(f) => FaultAction::PowerOff { target: target(&f.on) },
         F::Promote(f) => {
-            let command = plan.command(locks::Msg::promote().into());
+            let command = add_command(locks::Msg::promote().into());
             FaultAction::Command { target: target(&f.on), command, command_at_end: None }
         }
         F::ForceUnlock(f) => {
             let lock = f.lock.as_deref().or_else(|| scenario.locks().first().copied()).unwrap_or_default();
             let worker = f.on.as_deref().and_then(|worker| topology.process(worker));
             let holder = worker.map(|worker| topology.sidecar_of(worker).unwrap_or(worker));
-            let command = plan.command(locks::Msg::force_unlock(lock.into(), holder).into());
+            let command = add_command(locks::Msg::force_unlock(lock.into(), holder).into());
             FaultAction::Command { target: failover_target(topology), command, command_at_end: None }
         }
         F::FenceOff(f) => {
             let (off, on) = (stores::Msg::Fence(false), stores::Msg::Fence(true));
-            let (command, command_at_end) = (plan.command(off.into()), Some(plan.command(on.into())));
+            let (command, command_at_end) = (add_command(off.into()), Some(add_command(on.into())));
             FaultAction::Command { target: target(&f.on), command, command_at_end }
         }
         F::Restore(f) => FaultAction::Restore {

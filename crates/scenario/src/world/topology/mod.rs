@@ -11,6 +11,7 @@ use std::rc::Rc;
 use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
 
 pub use self::faults::PlannedFault;
+pub(crate) use self::faults::plan_fault;
 pub(crate) use self::network::usual_delay;
 pub(crate) use self::service::etcd::promote_extend;
 use actors::Actor;
