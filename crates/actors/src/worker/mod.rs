@@ -320,6 +320,11 @@ impl Worker {
         is_at_action.then(|| before + actions(&self.program()[..self.current_step]))
     }
 
+    /// Returns true if the worker has finished or stopped, and no schedule starts it again.
+    pub fn is_over(&self) -> bool {
+        matches!(self.waiting, Waiting::Stopped | Waiting::Done)
+    }
+
     /// Returns the numbers of the first steps of the program and of the shutdown, up to the furthest one that the worker has
     /// begun since its process started. Loops and jumps do not count.
     pub fn actions_reached(&self) -> [usize; 2] {

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use document::model::Scenario;
+use document::Owner;
+use document::model::{Fault, Scenario};
 use document::product::Evidence;
 use document::text::{count, exact_time, join_words, length, seconds};
 use document::{FaultKey, Path};
@@ -47,7 +48,9 @@ const ROWS_MAX: usize = 30;
 pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
     let mut out = paragraph(&scenario.title) + "\n";
     match (&odds.second, odds.rows.as_slice()) {
-        (None, [(_, strip)]) => one(&mut out, vary, strip, odds.longest_safe.as_ref()),
+        (None, [(_, strip)]) => {
+            one(&mut out, vary, strip, odds.longest_safe.as_ref(), target(scenario, vary))
+        }
         (second, rows) => {
             let second = second.as_ref().map_or("", |second| second.path.as_str());
             map(&mut out, vary, second, rows);
@@ -63,7 +66,24 @@ pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
     out
 }
 
-fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&LongestSafe>) {
+/// Returns the process that the varied fault stops.
+pub(super) fn target<'a>(scenario: &'a Scenario, vary: &Vary) -> Option<&'a str> {
+    let path = Path::parse(&vary.path);
+    match scenario.fault.iter().find(|fault| Some(fault.id()) == path.name_of(Owner::Fault))? {
+        Fault::Pause(pause) => Some(&pause.on),
+        Fault::Suspend(suspension) => Some(&suspension.on),
+        Fault::Crash(crash) => Some(&crash.on),
+        _ => None,
+    }
+}
+
+fn one(
+    out: &mut String,
+    vary: &Vary,
+    strip: &Strip,
+    longest_safe: Option<&LongestSafe>,
+    target: Option<&str>,
+) {
     let _ = writeln!(out, "{} from {} to {}", vary.path, length(vary.from), length(vary.to));
     let _ = writeln!(out, "\n  {}\n  {}\n", picture(strip), legend(&[strip]));
     let intervals = strip.tones();
@@ -81,7 +101,9 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
     }
     // Without harm, unfinished work is the news.
     if let Some(longest_safe) = longest_safe.filter(|_| strip.worst() != Outcome::Stalled) {
-        out.push_str(&paragraph(&longest_safe.to_string()));
+        out.push_str(&paragraph(
+            &target.map_or_else(|| longest_safe.to_string(), |target| longest_safe.text_about(target)),
+        ));
     }
     let mut columns = Columns::new("Outcomes", &["from", "to", "outcome", ""]);
     for interval in intervals.iter().take(ROWS_MAX) {

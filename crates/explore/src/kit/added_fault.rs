@@ -28,6 +28,11 @@ impl HolderFault {
         if let Self::Partition = self { AddedFault::Partition } else { AddedFault::Pause }
     }
 
+    /// Returns `None` for the other faults of the catalogue.
+    pub(crate) fn of(form: Form) -> Option<Self> {
+        Self::ALL.into_iter().find(|kind| kind.form() == form)
+    }
+
     pub(crate) const fn form(self) -> Form {
         match self {
             Self::Pause => Form::Pause,

@@ -1,19 +1,20 @@
 //! The shortest length of a fault with which some start fails.
 //!
 //! The search looks for a failing start, shortens the fault until it passes, and examines the next shorter length with a
-//! strip over all starts. It repeats this until a strip has no failure. A failure need not grow with the length, so a
-//! thorough search also examines all starts with the document's own length, all lengths at some starts that cause a
+//! strip over all starts. It repeats this until a strip has no failure. A failure need not grow with the length, so the
+//! search also examines all starts with the document's own length, all lengths at some starts that cause a
 //! stale write, and a few runs with other lengths. If each start has a slightly different limit, the longest length that
 //! passes can be a little below the lowest one.
 
 use std::sync::Arc;
 
 use document::skip_invalid;
-use kernel::{SimTime, Span};
+use kernel::Span;
 use scenario::{Trial, Unsettled};
 
-use super::catalogue::{OwnFault, ends_between_actions};
+use super::catalogue::OwnFault;
 use super::runner::{Runner, Sought, Step, Work};
+use super::sweep::lengths_between_moments;
 use super::timed_fault::{TimedFault, span, steps};
 use super::trial::with_step;
 use crate::kit::strip::{Interval, Strip, StripSearch};
@@ -28,7 +29,7 @@ const SMALL_DECREASES: u32 = 30;
 const SHORTER_LENGTHS: u64 = 5;
 /// Number of starts at which the length varies, besides the first one with a stale write.
 const SWEEPS: usize = 4;
-/// Number of simulations for each of these lengths and starts, and for each length of a search that is not thorough.
+/// Number of simulations for each of these lengths and starts.
 const SAMPLE: Work = Work::runs(60);
 /// Number of writes at which a pause before a send starts first.
 const FIRST_WRITES: usize = 10;
@@ -68,7 +69,6 @@ pub(crate) fn first_starts(runner: &mut Runner, fault: &TimedFault) -> Step<Vec<
 pub(crate) struct LengthSearch<'a> {
     pub(crate) fault: &'a TimedFault,
     pub(crate) fails: Sought,
-    pub(crate) is_thorough: bool,
     /// Starts to try before the others.
     pub(crate) first: &'a [Span],
 }
@@ -77,7 +77,6 @@ impl LengthSearch<'_> {
     /// Searches below the failing fault that `found` has, or else up to `longest`.
     pub(crate) fn run(&self, runner: &mut Runner, mut longest: u64, found: &mut Lengths) -> Step<()> {
         let (mut next, mut failures) = (found.failing, 0);
-        let small = if self.is_thorough { SMALL_DECREASES } else { SMALL_DECREASES / 10 };
         loop {
             while let Some((start, length)) = next {
                 failures += 1;
@@ -90,9 +89,10 @@ impl LengthSearch<'_> {
                 )?;
                 found.failing = Some((start, length));
                 // Many starts can fail, each with a slightly shorter fault.
-                let doublings = u32::saturating_sub(failures, small) * if self.is_thorough { 1 } else { 3 };
+                let doublings = u32::saturating_sub(failures, SMALL_DECREASES);
                 longest = length - (1 << doublings.min(32)).min(length.div_ceil(2));
-                next = if failures <= small { self.neighbor(runner, (start, longest))? } else { None };
+                next =
+                    if failures <= SMALL_DECREASES { self.neighbor(runner, (start, longest))? } else { None };
             }
             next = self.examine(runner, longest, found)?;
             if next.is_none() {
@@ -142,34 +142,25 @@ impl LengthSearch<'_> {
         strip.intervals().iter().find(|runs| (self.fails)(runs)).map(Interval::to)
     }
 
-    /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover.
-    pub(crate) fn sweep(&self, runner: &mut Runner, start: Span, longest: u64) -> Step<Option<Placed>> {
-        self.sweep_within(runner, (start, longest), SAMPLE)
-    }
-
-    /// Does the same with at most this much work. The first faults end between the actions of the successor.
-    pub(crate) fn sweep_within(
-        &self,
-        runner: &mut Runner,
-        (start, longest): Placed,
-        most: Work,
-    ) -> Step<Option<Placed>> {
+    /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover, so the
+    /// first faults end between the moments of the longest one.
+    fn failing_length(&self, runner: &mut Runner, start: Span, longest: u64) -> Step<Option<Placed>> {
         let document = || skip_invalid(self.fault.with_start(start));
         let first = runner.ask(&|| {
             let scenario =
                 skip_invalid(with_step(&document()?, &self.fault.span(), longest))?.scenario().ok()?;
-            let (judged, facts) = Trial::new(&scenario).settle_with_facts();
-            let from = SimTime::ZERO + start;
-            let ends = ends_between_actions(&facts, from, from + span(longest));
-            let lengths: Vec<Span> = ends.into_iter().map(|end| span(steps(end.since(from)))).collect();
-            Some((lengths, Work::of_run(judged.steps)))
+            let (lengths, work) = lengths_between_moments(Trial::new(&scenario), start, span(longest));
+            Some((
+                lengths.into_iter().rev().map(|length| span(steps(length).max(1))).collect::<Vec<_>>(),
+                work,
+            ))
         })?;
         let lengths = Vary { path: self.fault.span().into(), from: span(1), to: span(longest) };
         let search = || {
             let search = StripSearch::of_own_path(&document()?, &lengths)?;
             Some(search.beginning_with(first.clone()?).seeking_rejections())
         };
-        let strip = runner.within(most, |runner| runner.strip(&search, self.fails))?;
+        let strip = runner.within(SAMPLE, |runner| runner.strip(&search, self.fails))?;
         Ok(strip.and_then(|strip| Some((start, steps(self.failing(&strip)?)))))
     }
 
@@ -177,12 +168,11 @@ impl LengthSearch<'_> {
     fn examine(&self, runner: &mut Runner, longest: u64, found: &mut Lengths) -> Step<Option<Placed>> {
         let (own, all) = (self.fault.length.min(longest), Work::runs(u64::MAX));
         let mut plan = match found.failing {
-            _ if !self.is_thorough => vec![(longest, Work::runs(SAMPLE.runs / 2 + self.first.len() as u64))],
             // A search that ends early must not call the document's own fault safe without a look at it.
             None => vec![(own, all), (longest, all)],
             Some(_) => vec![(longest, all), (own, all)],
         };
-        let parts = (1..=SHORTER_LENGTHS).rev().filter(|_| self.is_thorough);
+        let parts = (1..=SHORTER_LENGTHS).rev();
         plan.extend(parts.map(|part| (longest * part / (SHORTER_LENGTHS + 1), SAMPLE)));
         for (length, most) in plan {
             if length == 0 || found.passing.iter().any(|(known, _)| *known == length) {
@@ -200,9 +190,9 @@ impl LengthSearch<'_> {
             }
             // A length that passes stands for all shorter ones, so the sweeps of those come first.
             let is_longest_so_far = found.longest().is_none_or(|(known, _)| known < length);
-            if self.is_thorough && is_longest_so_far {
+            if is_longest_so_far {
                 for start in strip.with_stale_writes(SWEEPS).into_iter().rev() {
-                    if let Some(failing) = self.sweep(runner, start, length)? {
+                    if let Some(failing) = self.failing_length(runner, start, length)? {
                         return Ok(Some(failing));
                     }
                 }

@@ -22,6 +22,8 @@ pub(crate) enum Form {
     Refusal,
     /// With the other end of the links, and the time that each message loses.
     Delay(&'static str, Span),
+    /// The same for the message that leaves at the start. Later ones overtake it.
+    LateMessage(&'static str, Span),
     Crash,
     /// A crash that closes no connection.
     HostFailure,
@@ -37,13 +39,14 @@ pub(crate) enum Form {
 impl Form {
     /// Partition between a worker and the lock service.
     pub(crate) const CUT_OFF: Self = Self::Partition("lock");
+    pub(crate) const SIGTERM: Self = Self::Other(FaultKind::Terminate);
 
     pub(crate) const fn kind(self) -> FaultKind {
         match self {
             Self::Pause | Self::PauseBeforeSend => FaultKind::Pause,
             Self::SharedHostSuspension => FaultKind::Suspend,
             Self::Partition(_) | Self::Split | Self::Refusal => FaultKind::Partition,
-            Self::Delay(..) => FaultKind::Delay,
+            Self::Delay(..) | Self::LateMessage(..) => FaultKind::Delay,
             Self::Crash | Self::HostFailure => FaultKind::Crash,
             Self::Failover => FaultKind::Failover,
             Self::Jump(_) => FaultKind::ClockJump,
@@ -82,6 +85,9 @@ impl Form {
             Self::Delay(to, extra) => {
                 set(FaultKey::TO, to).and_then(|()| set(FaultKey::EXTRA, &Dur(extra).to_string()))
             }
+            Self::LateMessage(to, extra) => {
+                set(FaultKey::BOTH_WAYS, "false").and_then(|()| Self::Delay(to, extra).set(document, id))
+            }
             Self::HostFailure => set(FaultKey::MODE, "silent"),
             Self::Jump(by) => set(FaultKey::BY, &SignedDur(by).to_string()),
             Self::Drift(ppm) => set(FaultKey::PPM, &ppm.to_string()),
@@ -111,37 +117,51 @@ impl NewFault {
     pub(crate) const fn size(&self) -> Option<Span> {
         match self.form {
             Form::Jump(by) => Some(Span::from_micros(by.unsigned_abs())),
-            Form::Delay(_, extra) => Some(extra),
+            Form::Delay(_, extra) | Form::LateMessage(_, extra) => Some(extra),
             _ => self.length,
         }
     }
 
-    /// Returns the fault with another length. A delay lasts as long as before, and each message loses that time.
+    /// Returns true if the size decides when the fault, or its effect on a message, ends. A drift takes effect slowly.
+    pub(crate) const fn has_ends(&self) -> bool {
+        self.size().is_some() && !matches!(self.form, Form::Jump(_) | Form::Drift(_))
+    }
+
+    /// Returns the fault with another [size](NewFault::size). A delay of all messages lasts as long as each is delayed.
     pub(crate) fn resized(&self, size: Span) -> Self {
-        match self.form {
-            Form::Delay(to, _) => Self { form: Form::Delay(to, size), ..self.clone() },
-            _ => Self { length: Some(size), ..self.clone() },
-        }
+        let (form, length) = match self.form {
+            Form::Delay(to, _) => (Form::Delay(to, size), Some(size)),
+            Form::LateMessage(to, _) => (Form::LateMessage(to, size), self.length),
+            Form::Jump(by) => (Form::Jump(size.display_micros() * by.signum()), None),
+            form => (form, self.length.and(Some(size))),
+        };
+        Self { form, length, ..self.clone() }
     }
 
     /// Adds the fault to a document. Returns the id for the last target.
     pub(crate) fn add_to(&self, document: &mut Document, at: Span) -> Result<String, Problem> {
-        let (kind, mut id) = (self.form.kind(), String::new());
+        Ok(self.add_each_to(document, at)?.pop().unwrap_or_default())
+    }
+
+    /// Does the same, and returns the ids for all targets.
+    pub(crate) fn add_each_to(&self, document: &mut Document, at: Span) -> Result<Vec<String>, Problem> {
+        let (kind, mut ids) = (self.form.kind(), Vec::new());
         if let (Form::Split, Some(first)) = (self.form, self.on.first()) {
-            id = document.add_fault(kind, first, Dur(at), Dur(self.length.unwrap_or_default()))?;
+            let id = document.add_fault(kind, first, Dur(at), Dur(self.length.unwrap_or_default()))?;
             for (key, side) in [(FaultKey::FROM, &self.on), (FaultKey::TO, &self.other_side)] {
                 document.set_value(&Path::fault(&id, key), Value::Array(side.iter().map(text).collect()))?;
             }
-            return Ok(id);
+            return Ok(vec![id]);
         }
         for on in &self.on {
-            id = document.add_fault(kind, on, Dur(at), Dur(self.length.unwrap_or_default()))?;
+            let id = document.add_fault(kind, on, Dur(at), Dur(self.length.unwrap_or_default()))?;
             self.form.set(document, &id).map_err(EditError::into_problem)?;
             if self.length.is_none() && !kind.is_instant() {
                 document.remove(&Path::fault(&id, FaultKey::FOR))?;
             }
+            ids.push(id);
         }
-        Ok(id)
+        Ok(ids)
     }
 
     /// Returns the document with this fault, in which all others are disabled, and the id of this one.

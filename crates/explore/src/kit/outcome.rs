@@ -5,9 +5,6 @@ use kernel::ProcessId;
 use scenario::facts::{Facts, WriteKind};
 use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
 
-use super::runner::Sought;
-use crate::kit::strip::Interval;
-
 /// Outcome of a run, in one word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Outcome {
@@ -122,16 +119,6 @@ impl Failure {
             Self::Lost => run.losses > 0,
             Self::Stuck => run.assessment.availability >= Availability::Stuck,
             Self::Damage | Self::NoProgress => self.is_in(run.assessment),
-        }
-    }
-
-    /// Returns the test for runs with this failure, or with a worse availability that can hide it.
-    pub(crate) fn sought(self) -> Sought {
-        match self {
-            Self::Damage => Interval::is_unsafe,
-            Self::NoProgress => |runs| runs.has(Availability::NoProgress),
-            Self::Stuck => |runs| runs.has(Availability::NoProgress) || runs.has(Availability::Stuck),
-            Self::Lost => |runs| runs.tone().is_some() && !runs.has(Availability::Ok),
         }
     }
 

@@ -15,6 +15,7 @@ use scenario::{Judged, Simulation, Trial};
 
 use super::bisect::bisect;
 use super::snapshots;
+use super::sweep::{Query, Record, Survey, Sweep};
 use super::trial::sample;
 use crate::kit::search::Search;
 use crate::kit::strip::{Interval, Strip, StripSearch};
@@ -83,7 +84,7 @@ impl<S: Clone> Task<S> {
 impl<S: Clone + Send> Search for Task<S> {
     fn advance(&mut self, runs: u64) -> bool {
         self.runner.allowed = runs;
-        if !self.is_over && self.runner.continue_strip().is_ok() {
+        if !self.is_over && self.runner.continue_pending().is_ok() {
             let runner = &mut self.runner;
             (runner.next, runner.spent, runner.limit, runner.is_cut_short) =
                 (0, Work::default(), self.budget, false);
@@ -106,8 +107,8 @@ pub(crate) struct Runner {
     answers: Vec<(Arc<dyn Any + Send + Sync + RefUnwindSafe>, Work)>,
     /// Index of the answer to the task's next request.
     next: usize,
-    /// A strip that the task waits for. Its runs are too many to replay.
-    pending: Option<(Box<StripSearch>, Sought)>,
+    /// A search that the task waits for. Its runs are too many to replay.
+    pending: Option<Pending>,
     /// Number of simulations until the next interruption.
     allowed: u64,
     /// Work up to the task's current request, and its limit there.
@@ -117,6 +118,12 @@ pub(crate) struct Runner {
     pub(crate) run_max: u64,
     /// True if a request was refused for lack of budget.
     pub(crate) is_cut_short: bool,
+}
+
+#[derive(Clone)]
+enum Pending {
+    Strip(Box<StripSearch>, Sought),
+    Sweep(Box<Sweep>),
 }
 
 impl Runner {
@@ -223,26 +230,65 @@ impl Runner {
         search: &dyn Fn() -> Option<StripSearch>,
         until: Sought,
     ) -> Step<Option<Arc<Strip>>> {
+        self.wait_for(&|| Some(Pending::Strip(Box::new(search()?), until)))
+    }
+
+    /// Runs a sweep until it is over or has spent the budget, and returns its record.
+    pub(crate) fn sweep(&mut self, survey: &Arc<Survey>, query: &dyn Fn() -> Query) -> Step<Arc<Record>> {
+        let record = self.wait_for(&|| Some(Pending::Sweep(Box::new(Sweep::new(survey, query())))))?;
+        Ok(record.unwrap_or_default())
+    }
+
+    /// Returns a survey that is made only once; `None` without budget.
+    pub(crate) fn survey(
+        &mut self,
+        survey: &dyn Fn() -> Option<(Survey, Work)>,
+    ) -> Step<Option<Arc<Survey>>> {
+        self.ask(&|| survey().map(|(survey, work)| (Arc::new(survey), work)))
+    }
+
+    fn wait_for<T>(&mut self, search: &dyn Fn() -> Option<Pending>) -> Step<Option<Arc<T>>>
+    where
+        T: Any + Send + Sync + RefUnwindSafe,
+    {
         if self.next == self.answers.len() && !self.is_spent() {
             let before = self.spent;
-            self.pending = search().map(|search| (Box::new(search), until));
-            self.continue_strip()?;
+            self.pending = search();
+            self.continue_pending()?;
             self.spent = before;
         }
         self.ask(&|| None)
     }
 
-    fn continue_strip(&mut self) -> Step<()> {
-        while let Some((search, until)) = &mut self.pending {
+    fn continue_pending(&mut self) -> Step<()> {
+        while let Some(pending) = &mut self.pending {
             self.allowed = self.allowed.checked_sub(1).ok_or(Paused)?;
-            let before = search.cost();
-            let interval = search.examine_next();
-            self.spent = self.spent.plus(Work::of_run(search.cost() - before));
-            if interval.as_ref().is_none_or(*until) || search.is_over() || self.spent.reaches(self.limit) {
-                self.answers.push((Arc::new(Some(Arc::new(search.strip()))), self.spent));
-                self.pending = None;
-                snapshots::forget();
-            }
+            let answer: Arc<dyn Any + Send + Sync + RefUnwindSafe> = match pending {
+                Pending::Strip(search, until) => {
+                    let before = search.cost();
+                    let interval = search.examine_next();
+                    self.spent = self.spent.plus(Work::of_run(search.cost() - before));
+                    if !(interval.as_ref().is_none_or(*until)
+                        || search.is_over()
+                        || self.spent.reaches(self.limit))
+                    {
+                        continue;
+                    }
+                    snapshots::forget();
+                    Arc::new(Some(Arc::new(search.strip())))
+                }
+                Pending::Sweep(sweep) => {
+                    if let Some(hit) = sweep.next() {
+                        self.spent = self.spent.plus(Work::of_run(hit.judged.steps));
+                    }
+                    if !(sweep.is_over() || self.spent.reaches(self.limit)) {
+                        continue;
+                    }
+                    Arc::new(Some(Arc::new(sweep.record.clone())))
+                }
+            };
+            self.answers.push((answer, self.spent));
+            self.pending = None;
         }
         Ok(())
     }

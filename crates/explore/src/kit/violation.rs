@@ -1,11 +1,12 @@
 //! Tells a flaw of the lock or the fence from a holder that repeats its own write.
 
-use document::model::Scenario;
+use document::model::{Lock, Scenario};
 use scenario::facts::{Facts, IncidentKind, Write};
-use scenario::{Judged, Trial};
+use scenario::{Data, Judged, Topology, Trial};
 
-use super::outcome::violates_safety;
+use super::outcome::{Failure, violates_safety};
 use super::runner::{Runner, Step, Work};
+use super::sweep::Hit;
 
 /// Way in which a run violates safety. A search reports the greatest one that it finds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -18,7 +19,7 @@ pub(crate) enum Violation {
     Unsafe,
 }
 
-/// The violations that a search looks for.
+/// The runs that a search looks for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sought {
     AnyViolation,
@@ -26,13 +27,71 @@ pub(crate) enum Sought {
     Damage,
     /// Only effects that are applied twice.
     Duplicates,
+    /// The worst [harm](Harm), after which no run can be worse.
+    WorstHarm,
+    /// A worker applies its own write twice, or its late write replaces its newer one.
+    OwnRetry,
+    /// This failure, or [damage](Sought::Damage).
+    Failure(Failure),
+    /// No failure, but the run in which nobody works for the longest time.
+    LongestIdle,
+}
+
+/// Reason for which a run is unsafe, the worst one last. A write that its own worker repeats does not count.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Harm {
+    None,
+    /// Every worker gets the lock at once. No run counts that as a lost grant, although it has the same effect.
+    NoLock,
+    LostGrant,
+    /// Two workers work at once, and no common store judges that.
+    Unjudged,
+    /// A stale write is accepted, but no effect occurs twice. Without a lock, the same write is not stale.
+    StaleWrite,
+    /// An effect occurs twice, or is lost.
+    Effects,
+}
+
+impl Harm {
+    pub(crate) const ALL: [Self; 6] =
+        [Self::None, Self::NoLock, Self::LostGrant, Self::Unjudged, Self::StaleWrite, Self::Effects];
+
+    pub(crate) fn of(run: &Judged, facts: &Facts, lock: &Lock) -> Self {
+        let has_stale_write = run.verdict.corrupting + run.verdict.unlocked_accepted > 0;
+        match Violation::of(run, facts) {
+            None | Some(Violation::RepeatedWrite) if matches!(lock, Lock::None(_)) => Self::NoLock,
+            None | Some(Violation::RepeatedWrite) => Self::None,
+            Some(Violation::LostGrant) => Self::LostGrant,
+            Some(Violation::Unsafe) if run.assessment.data != Data::Damaged => Self::Unjudged,
+            Some(Violation::Unsafe) if has_stale_write && run.verdict.duplicates == 0 => Self::StaleWrite,
+            Some(Violation::Unsafe) => Self::Effects,
+        }
+    }
 }
 
 impl Sought {
+    /// Returns true if a run is a sought one. A repeated write is that only for [`Sought::OwnRetry`].
+    pub(crate) fn is_in(self, hit: &Hit, facts: &Facts, topology: &Topology) -> bool {
+        match self {
+            Self::AnyViolation | Self::Damage | Self::Duplicates | Self::Failure(Failure::Damage) => {
+                hit.violation.is_some_and(Violation::is_flaw)
+            }
+            Self::WorstHarm => matches!(hit.harm, Harm::Unjudged | Harm::Effects),
+            Self::OwnRetry => {
+                hit.only_repeats_write()
+                    || facts.writes.iter().any(|write| facts.overwrites_own_value(write, topology))
+            }
+            Self::Failure(failure) => hit.harm >= Harm::Unjudged || failure.occurs_in(&hit.judged),
+            Self::LongestIdle => false,
+        }
+    }
+
     pub(crate) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
         match self {
-            Self::AnyViolation => Violation::of(run, facts),
-            Self::Damage => match Violation::of(run, facts) {
+            Self::AnyViolation | Self::WorstHarm | Self::OwnRetry | Self::LongestIdle => {
+                Violation::of(run, facts)
+            }
+            Self::Damage | Self::Failure(_) => match Violation::of(run, facts) {
                 Some(Violation::LostGrant) => run.assessment.is_unsafe.then_some(Violation::RepeatedWrite),
                 violation => violation,
             },

@@ -237,7 +237,7 @@ impl LongestSafeSearch {
 }
 
 fn search<'a>(fault: &'a TimedFault, first: &'a [Span]) -> LengthSearch<'a> {
-    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true, first }
+    LengthSearch { fault, fails: Interval::violates_safety, first }
 }
 
 /// Number of simulations where no proof is sought.

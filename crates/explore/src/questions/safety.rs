@@ -1,7 +1,7 @@
 //! Whether the data is protected against pauses and partitions of a holder.
 //!
-//! [`SafetySearch`] leaves out the faults of the document, runs the [probes](crate::kit::probe), and shortens the
-//! fault that does damage.
+//! [`SafetySearch`] leaves out the faults of the document, and [sweeps](crate::kit::sweep) these for the shortest one
+//! that does damage.
 
 use std::sync::Arc;
 
@@ -9,18 +9,17 @@ use document::limits::DURATION_MAX;
 use document::model::Store;
 use document::{Document, Problems};
 use kernel::{SimTime, Span};
-use scenario::{Data, Trial};
+use scenario::Data;
 use serde_json::{Value, json};
 
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
 use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
-use crate::kit::least_length::{Lengths, Placed};
-use crate::kit::outcome::{Failure, gets_work_done};
-use crate::kit::probe::{Depth, Probe, first_damage};
+use crate::kit::outcome::Failure;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
-use crate::kit::survey::Survey;
-use crate::kit::timed_fault::{span, steps};
+use crate::kit::sweep::{Budget, Hit, Query, Sizes, Survey};
+use crate::kit::timed_fault::span;
+use crate::kit::violation::Sought;
 
 /// Result of a [`SafetySearch`].
 #[derive(Clone, PartialEq, Debug)]
@@ -41,43 +40,13 @@ const LOOK: Work = Work { runs: 150, ..WARNING };
 
 impl Safety {
     /// Returns a fault that would do damage, or [`Safety::Damaged`], within the time of a report. If all stores check
-    /// something, it searches only after a few aimed runs have shown damage. So `None` does not mean protected.
+    /// something, it searches only after its first runs have shown damage. So `None` does not mean protected.
     pub fn warning(document: &Document) -> Option<Self> {
         let is_unchecked = document.scenario().ok()?.store.iter().any(Store::checks_nothing);
-        let search = |looks_first| {
-            let mut search = SafetySearch::start(document, WARNING, looks_first).ok()?;
-            while !search.advance(u64::MAX) {}
-            Some(search.result().clone())
-        };
-        let mut found = search(!is_unchecked)?;
-        if is_unchecked && found == Self::Unknown {
-            // With long runs, the first probe has spent the whole budget.
-            found = search(true)?;
-        }
-        matches!(found, Self::Exposed { .. } | Self::Damaged).then_some(found)
-    }
-
-    /// Returns the claims about the document that was examined. A fault that does damage is an example, unless it
-    /// `is_least`: shorter ones were sampled, too.
-    pub(crate) fn claims(&self, document: &Document, is_least: bool) -> Vec<Claim> {
-        match self {
-            Self::Protected(longest) => {
-                [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
-            }
-            Self::Exposed { kind, worker, fault } => {
-                let claim = if is_least {
-                    safe_up_to(*kind, fault.length.saturating_sub(span(1)))
-                } else {
-                    Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
-                };
-                let witness = match self.example(document) {
-                    Some(example) if example.needs_patient_workers => example.changes,
-                    Some(_) | None => kind.as_only_fault(document, worker, *fault),
-                };
-                vec![claim.shown_by(witness)]
-            }
-            Self::Damaged | Self::Unknown => Vec::new(),
-        }
+        let mut search = SafetySearch::start(document, WARNING, !is_unchecked).ok()?;
+        while !search.advance(u64::MAX) {}
+        let found = search.result();
+        matches!(found, Self::Exposed { .. } | Self::Damaged).then(|| found.clone())
     }
 
     /// Returns the result as JSON, so that another process can [restore](Safety::restore) it.
@@ -116,20 +85,21 @@ fn scope(kind: HolderFault) -> Scope {
     Scope { keeps_workers: true, ..Scope::of(Varied::Added(kind.added())) }
 }
 
-pub(crate) fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
-    let scope = scope(kind).up_to(Extent::Time(most));
-    let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(Depth::FULL.starts));
-    Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
-}
-
 /// Search for the [`Safety`] of a document, which can be interrupted at any time.
 #[derive(Clone, Debug)]
-pub struct SafetySearch(Task<(Safety, bool)>);
+pub struct SafetySearch(Task<Findings>);
+
+#[derive(Clone, Debug)]
+struct Findings {
+    safety: Safety,
+    /// True if the budget has sufficed for the faults that are shorter than the one that does damage.
+    is_least: bool,
+}
 
 impl SafetySearch {
     /// Returns the part of a document on which the result depends.
     pub fn subject(document: &Document) -> Document {
-        crate::kit::survey::calm(document)
+        crate::kit::sweep::calm(document)
     }
 
     /// Starts a search whose runs may take `budget` simulation steps together.
@@ -140,39 +110,26 @@ impl SafetySearch {
         Self::start(document, Work::steps(budget), false)
     }
 
-    /// With `looks_first`, the search ends if a few aimed runs show no damage.
+    /// With `looks_first`, the search ends if its first runs show no damage.
     fn start(document: &Document, budget: Work, looks_first: bool) -> Result<Self, Problems> {
         let document = Self::subject(document);
-        let scenario = document.scenario()?;
-        let (calm, facts) = Trial::new(&scenario).settle_with_facts();
-        let (first, probes) = match calm.assessment.data {
-            Data::Damaged => (Safety::Damaged, Vec::new()),
-            Data::Intact => (Safety::Unknown, probes_of(&document)),
-            Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
-        };
-        let works = gets_work_done(&scenario, &calm, &facts);
-        // Long runs leave budget for few probes, and no check stops a pause before a send.
-        let (mut aimed, others): (Vec<Probe>, Vec<Probe>) =
-            probes.iter().cloned().partition(|probe| probe.kind() == HolderFault::PauseBeforeSend);
-        aimed.extend(others);
-        let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
-            let mut seen = None;
+        document.scenario()?;
+        let survey = Survey::of(&document).map(|(survey, _)| Arc::new(survey));
+        let data = survey.as_ref().map_or(Data::Open, |survey| survey.judged.assessment.data);
+        let safety = if data == Data::Damaged { Safety::Damaged } else { Safety::Unknown };
+        let survey = survey.filter(|survey| data == Data::Intact && survey.has_rival());
+        let body = move |runner: &mut Runner, found: &mut Findings| {
+            let Some(survey) = &survey else { return Ok(()) };
             if looks_first {
-                seen = runner.within(LOOK, |runner| first_damage(runner, &aimed, Depth::QUICK))?;
-                if seen.is_none() {
+                let look = || query(survey, &HolderFault::ALL, Budget { most: LOOK, ..Budget::FIRST_ROUND });
+                let Some(seen) = runner.sweep(survey, &look)?.found.as_ref().map(exposed) else {
                     return Ok(());
-                }
+                };
+                found.safety = seen;
             }
-            *is_least = examine(runner, &probes, found)?;
-            if let (Some((probe, failing)), Safety::Unknown) = (seen, &found) {
-                *found = exposed(probe, failing);
-            }
-            if !works && matches!(found, Safety::Protected(_)) {
-                *found = Safety::Unknown;
-            }
-            Ok(())
+            examine(runner, survey, found)
         };
-        Ok(Self(Task::new(budget, (first, false), Arc::new(body))))
+        Ok(Self(Task::new(budget, Findings { safety, is_least: false }, Arc::new(body))))
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -182,66 +139,62 @@ impl SafetySearch {
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> &Safety {
-        &self.0.found.0
+        &self.0.found.safety
     }
 
     /// Returns the claims of the result, for the document with which the search was started.
     pub fn claims(&self, document: &Document) -> Vec<Claim> {
-        self.result().claims(document, self.0.found.1)
-    }
-}
-
-fn probes_of(document: &Document) -> Vec<Probe> {
-    Survey::of(document, None).map_or_else(Vec::new, |(survey, _)| survey.probes(&HolderFault::ALL))
-}
-
-/// Searches the shortest fault that does damage, of the first kind that does. Returns true if the budget sufficed to sample
-/// a shorter one than that.
-pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
-    let (mut all_settled, mut is_least) = (true, false);
-    for probe in probes {
-        let (length, depth) = match found {
-            Safety::Exposed { kind: known, .. } if known.added() != probe.kind().added() => break,
-            // A fault that is shorter by less is no news.
-            Safety::Exposed { fault, .. } => ((steps(fault.length) * 9 / 10).max(1), Depth::SHORTER),
-            _ => (probe.fault.length, Depth::FULL),
+        let safe_up_to = |kind: HolderFault, most: Span| {
+            let (scope, runs) = (scope(kind).up_to(Extent::Time(most)), self.0.runner.spent.runs);
+            let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(runs));
+            Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
         };
-        // A probe without budget could have a shorter fault.
-        let Some(probed) = probe.run(runner, length, depth)? else { return Ok(false) };
-        all_settled &= probed.all_settled;
-        if let Some(failing) = probed.failing {
-            is_least = shorten(runner, probe, failing, found)?;
+        match self.result() {
+            Safety::Protected(longest) => {
+                [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
+            }
+            Safety::Exposed { kind, worker, fault } => {
+                let claim = if self.0.found.is_least {
+                    safe_up_to(*kind, fault.length.saturating_sub(span(1)))
+                } else {
+                    Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
+                };
+                vec![claim.shown_by(kind.as_only_fault(document, worker, *fault))]
+            }
+            Safety::Damaged | Safety::Unknown => Vec::new(),
         }
     }
-    if *found != Safety::Unknown {
-        return Ok(is_least);
-    }
-    // Other searches make only these runs, so no result may contradict them.
-    if let Some((probe, failing)) = first_damage(runner, probes, Depth::QUICK)? {
-        return shorten(runner, probe, failing, found);
-    }
-    if let Some(probe) = probes.first()
-        && all_settled
-        && !runner.is_spent()
-    {
-        *found = Safety::Protected(span(probe.fault.length));
-    }
-    Ok(false)
 }
 
-pub(crate) fn exposed(probe: &Probe, failing: Placed) -> Safety {
+fn query(survey: &Survey, kinds: &[HolderFault], budget: Budget) -> Query {
+    let is_among = |kind: HolderFault| kinds.contains(&kind);
+    let faults = survey
+        .chosen(&|entry| entry.role.is_worker() && HolderFault::of(entry.fault.form).is_some_and(is_among));
+    Query::new(faults, Sought::Damage, budget)
+}
+
+/// Searches the shortest pause that does damage, or else the shortest partition.
+fn examine(runner: &mut Runner, survey: &Arc<Survey>, found: &mut Findings) -> Step<()> {
+    let mut is_protected = survey.gets_work_done;
+    for kinds in [&[HolderFault::Pause, HolderFault::PauseBeforeSend][..], &[HolderFault::Partition]] {
+        let record =
+            runner.sweep(survey, &|| Query { sizes: Sizes::Least, ..query(survey, kinds, Budget::LIMIT) })?;
+        if let Some(hit) = &record.found {
+            *found = Findings { safety: exposed(hit), is_least: record.rounds >= Budget::LIMIT.rounds };
+            return Ok(());
+        }
+        is_protected &= record.has_found_none();
+    }
+    if is_protected {
+        found.safety = Safety::Protected(survey.lengths.longest);
+    }
+    Ok(())
+}
+
+fn exposed(hit: &Hit) -> Safety {
     Safety::Exposed {
-        kind: probe.kind(),
-        worker: probe.worker().to_owned(),
-        fault: HarmfulFault::of(failing),
+        kind: HolderFault::of(hit.fault.form).unwrap_or(HolderFault::Pause),
+        worker: hit.fault.on[0].clone(),
+        fault: HarmfulFault { at: SimTime::ZERO + hit.at, length: hit.fault.size().unwrap_or_default() },
     }
-}
-
-/// Sets `found` to the shortest fault like a failing one. Returns true if a shorter one was sampled.
-fn shorten(runner: &mut Runner, probe: &Probe, failing: Placed, found: &mut Safety) -> Step<bool> {
-    let mut lengths = Lengths { failing: Some(failing), ..Lengths::default() };
-    let shortened = probe.search().run(runner, failing.1, &mut lengths);
-    *found = exposed(probe, lengths.failing.unwrap_or(failing));
-    shortened?;
-    Ok(lengths.longest().is_some())
 }

@@ -4,7 +4,6 @@ use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::{Data, Trial};
 
-use crate::kit::added_fault::without_repeats;
 use crate::kit::trial::changed;
 use crate::questions::safety::Safety;
 
@@ -18,19 +17,13 @@ pub struct SafetyExample {
     pub duration: Option<Span>,
     /// False if the run is unsafe only because two workers work at once.
     pub(crate) does_damage: bool,
-    /// True if the changes also keep the workers from sending a request again, as in the runs of the search.
-    pub(crate) needs_patient_workers: bool,
 }
 
 impl Safety {
     /// Returns the run with the fault of [`Safety::Exposed`]. Takes a few simulations.
     pub fn example(&self, document: &Document) -> Option<SafetyExample> {
         let Self::Exposed { kind, worker, fault } = self else { return None };
-        let mut changes = kind.as_only_fault(document, worker, *fault);
-        SafetyExample::of(document, changes.clone()).or_else(|| {
-            changes.extend(without_repeats(&document.scenario().ok()?));
-            Some(SafetyExample { needs_patient_workers: true, ..SafetyExample::of(document, changes)? })
-        })
+        SafetyExample::of(document, kind.as_only_fault(document, worker, *fault))
     }
 }
 
@@ -46,11 +39,6 @@ impl SafetyExample {
             duration = Some(longer);
         }
         let does_damage = judged.assessment.data == Data::Damaged;
-        judged.assessment.is_unsafe.then_some(Self {
-            changes,
-            duration,
-            does_damage,
-            needs_patient_workers: false,
-        })
+        judged.assessment.is_unsafe.then_some(Self { changes, duration, does_damage })
     }
 }

@@ -32,6 +32,11 @@ impl SearchAnswer {
         } else if result.found.is_none() && !self.gets_work_done {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
                 .to_owned()
+        } else if result.found.is_none() && result.judged > 0 && !self.covered.is_complete {
+            format!(
+                "Unknown: no safety violation in {}, but the search ended before it had covered each fault.",
+                runs(result.runs)
+            )
         } else {
             result.sentence()
         }
@@ -40,6 +45,9 @@ impl SearchAnswer {
     /// Returns sentences about the other findings and the limits of the search.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = self.result.notes();
+        if !self.has_flaw {
+            notes.insert(0, self.covered.text());
+        }
         if self.has_only_repeated_write() {
             notes.extend(self.result.limits());
         } else if self.repeats_write {
@@ -63,9 +71,8 @@ impl fmt::Display for SearchScope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let kinds: Vec<String> = self.kinds.iter().map(|kind| kind.text().plural.to_owned()).collect();
         write!(f, "The search covers {}", join_words(&kinds, "and"))?;
-        if !self.lengths.is_empty() {
-            let lengths: Vec<String> = self.lengths.iter().copied().map(rounded_length).collect();
-            write!(f, " of {}", join_words(&lengths, "or"))?;
+        if let Some(longest) = self.lengths.iter().max() {
+            write!(f, " of up to {}", rounded_length(*longest))?;
         }
         write!(
             f,
@@ -73,9 +80,6 @@ impl fmt::Display for SearchScope {
             rounded_length(self.last_start),
             self.faults
         )?;
-        if self.kinds.iter().any(|kind| matches!(kind, FaultKind::Pause | FaultKind::Partition)) {
-            f.write_str(" A holder's pauses and partitions also end between the actions of its successor.")?;
-        }
         let most = SERVER_PAUSE_MAX;
         if self.kinds.contains(&FaultKind::Pause) && self.lengths.iter().any(|length| *length > most) {
             write!(f, " Servers are paused for at most {}.", rounded_length(most))?;

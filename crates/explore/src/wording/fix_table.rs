@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use super::locks::link;
 use super::report::set;
 use crate::kit::catalogue::{KINDS, Lengths};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::not_tried;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::{CellResult, FixCell, FixColumn, FixTable, FixTableRow, Fixes, Purpose};
@@ -148,7 +149,12 @@ impl FixTable {
                 CellResult::Unknown | CellResult::Reduced => format!("No row has a result for {faults}."),
             });
         }
-        notes.push("Faults are sampled, one at a time.".to_owned());
+        let covered = self
+            .rows
+            .iter()
+            .flat_map(|row| row.cells.iter().flatten())
+            .filter_map(|cell| cell.covered.as_ref());
+        notes.extend(Covered::together(covered).map(|covered| covered.text()));
         let is_about_data =
             |column: &usize| matches!(self.columns[*column], FixColumn::Fault(_) | FixColumn::OwnRetry);
         if self.failure != Some(Failure::Damage) && self.shown_columns().iter().any(is_about_data) {
@@ -195,12 +201,13 @@ impl FixTable {
             let cell = cell.as_ref()?;
             let value = json!({
                 "data": cell.data.name(),
-                "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage,
+                "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage && !cell.replaces_own_value(),
                 "at_risk": cell.result == CellResult::AtRisk,
                 "result": cell.result.name(),
                 "failure": cell.failure.name(),
                 "new": cell.is_new,
                 "text": cell.text(fixes),
+                "coverage": cell.covered.as_ref().map(Covered::json),
                 "set": cell.changes.as_deref().map(set),
                 "link": cell.changes.as_ref().and_then(|changes| FixCell::run(document, changes)).as_ref().map(link),
             });
@@ -247,6 +254,9 @@ impl FixCell {
                 format!("no {noun}, but two workers have the lock {when}, and the store checks nothing")
             }
             CellResult::Reduced => format!("the {noun} remains in part {when}"),
+            CellResult::Fails if self.replaces_own_value() => {
+                format!("a worker's late write replaces its newer one {when}")
+            }
             CellResult::Fails => format!("{noun} {when}"),
         };
         format!(

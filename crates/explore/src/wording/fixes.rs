@@ -68,6 +68,11 @@ impl Fixes {
         if self.needs_no_fix() {
             out.push(format!("There is nothing to fix: in {} runs, no fault that was tried did damage, and the scenario's own left no lock lost or stuck.", count(self.runs)));
             out.extend(self.unchecked.iter().map(|store| format!("But {store} would accept a stale write.")));
+        } else if self.found_no_failure() && !self.is_open_ended {
+            out.push(format!(
+                "The scenario has no failure in {} runs, but not every fault has a result.",
+                count(self.runs)
+            ));
         } else if self.found_no_failure() {
             out.push(format!(
                 "The scenario has no failure in {} runs, but it can be milder than the incident.",

@@ -7,6 +7,8 @@ use document::text::{exact_instant, length, rounded_length};
 use kernel::SimTime;
 use scenario::Headline;
 
+use kernel::Span;
+
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
 use crate::kit::timed_fault::is_whole;
 use crate::questions::longest_safe::LongestSafe;
@@ -16,7 +18,20 @@ use crate::questions::safety_example::SafetyExample;
 /// Answers in a sentence.
 impl fmt::Display for LongestSafe {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let faults = self.kind.text().plural;
+        self.write(f, self.kind.text().plural)
+    }
+}
+
+impl LongestSafe {
+    /// Returns the answer with the name of the process that the fault hits. It says nothing about any other.
+    pub fn text_about(&self, target: &str) -> String {
+        let mut text = String::new();
+        // Writing to a string cannot fail.
+        let _ = self.write(&mut text, &format!("{} of {target}", self.kind.text().plural));
+        text
+    }
+
+    fn write(&self, f: &mut dyn fmt::Write, faults: &str) -> fmt::Result {
         match (self.examined.last(), self.harmful, self.unsettled) {
             (Some(safe), harmful, _) => {
                 let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
@@ -40,7 +55,7 @@ impl fmt::Display for LongestSafe {
             (None, Some(HarmfulFault { at, length: span }), _) => {
                 write!(
                     f,
-                    "Not safe for {faults} of {}: one at {} violates safety.",
+                    "Not safe for {faults} that last {}: one at {} violates safety.",
                     length(span),
                     exact_instant(at)
                 )
@@ -115,15 +130,11 @@ impl SafetyExample {
         headline.outlook += &self.conditions();
     }
 
-    /// Returns sentences about the changes besides the fault, each after a space.
+    /// Returns a sentence about the longer duration after a space, if the example needs one.
     fn conditions(&self) -> String {
-        let mut text = String::new();
-        if self.needs_patient_workers {
-            text += " That needs a `store_timeout` so long that no worker sends a request again.";
-        }
-        if let Some(duration) = self.duration {
-            text += &format!(" A run of {} shows it.", document::text::time(duration.display_micros()));
-        }
-        text
+        let sentence = |duration: Span| {
+            format!(" A run of {} shows it.", document::text::time(duration.display_micros()))
+        };
+        self.duration.map(sentence).unwrap_or_default()
     }
 }

@@ -6,15 +6,13 @@ use document::text::{count, exact_time, join_words, length, rounded_length};
 use kernel::Span;
 
 use super::counterexample::runs;
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::{IDEMPOTENT, limits};
-use crate::questions::other_faults::{
-    BreakingRun, Difference, HOLDER_FAULTS, OtherFaultSearch, SKEWS_AND_FAILOVERS, Singles,
-};
+use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Singles, single_kinds};
 use crate::questions::safety::Safety;
 
-const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, crashes, other faults of servers and \
-                         stores, delayed or lost messages, a holder that repeats its own write, and a new fault together \
-                         with any other.";
+const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, lost or duplicated messages, faults of \
+                         disks, and a new fault together with any other.";
 
 impl OtherFaultSearch {
     /// The [summary](Self::summary) of a search that has no result yet.
@@ -52,7 +50,12 @@ impl OtherFaultSearch {
             Safety::Unknown => Vec::new(),
             Safety::Exposed { .. } | Safety::Damaged => vec![self.safety().text()],
         };
-        details.extend(self.singles.map(|singles| singles_text(singles, &self.single_kinds())));
+        if let Some(singles) = &self.singles {
+            let mut kinds = single_kinds();
+            kinds.retain(|kind| *kind != FaultKind::Failover || self.scenario.lock.has_failover());
+            details.push(singles_text(singles, &kinds));
+            details.extend(singles.covered.as_ref().map(Covered::text));
+        }
         if self.is_over() {
             if self.movable_faults().next().is_some() {
                 details.push(
@@ -60,17 +63,14 @@ impl OtherFaultSearch {
                 );
             }
             details.push(NOT_TRIED.to_owned());
-            details
-                .extend(limits(&self.scenario, &[HOLDER_FAULTS.as_slice(), &SKEWS_AND_FAILOVERS].concat()));
+            details.extend(limits(&self.scenario, &single_kinds()));
         }
         details
     }
 }
 
-fn singles_text(
-    Singles { judged, unsettled, untried, repeats_write }: Singles,
-    kinds: &[FaultKind],
-) -> String {
+fn singles_text(singles: &Singles, kinds: &[FaultKind]) -> String {
+    let Singles { judged, unsettled, untried, repeats_write, .. } = *singles;
     if judged == 0 {
         return "No run could be judged: the runs do not settle, or the program gets no work done."
             .to_owned();
@@ -87,6 +87,8 @@ fn singles_text(
     }
     if untried > 0 {
         text += &format!(" The budget did not suffice for {} of these faults.", count(untried));
+    } else if singles.covered.as_ref().is_some_and(|covered| !covered.is_complete) {
+        text += " The budget did not suffice for all their starts.";
     }
     text
 }
@@ -96,10 +98,12 @@ impl BreakingRun {
         let kind = |fault: &Fault| match fault.kind() {
             // Its title is a verb.
             FaultKind::Suspend => "suspension".to_owned(),
+            FaultKind::Terminate => "shutdown".to_owned(),
             kind => kind.text().title.to_ascii_lowercase(),
         };
         let subject = match &self.difference {
             Difference::OnlyFault(fault) => format!("A {}{}", kind(fault), size(fault)),
+            Difference::AllServers(_) => "A fault of several servers".to_owned(),
             Difference::Start(_, at) => format!("A start at {}", exact_time(*at)),
             Difference::NoFault => return "It breaks even without a fault".to_owned(),
             Difference::Duration => "A longer run".to_owned(),
@@ -112,6 +116,10 @@ impl BreakingRun {
         let condition = match &self.difference {
             Difference::OnlyFault(fault) => {
                 format!("With {}{}{} as the only fault", noun(fault), size(fault), start(fault))
+            }
+            Difference::AllServers(faults) => {
+                let nouns: Vec<String> = faults.iter().map(|fault| noun(fault) + &start(fault)).collect();
+                format!("With {} as the only faults", join_words(&nouns, "and"))
             }
             Difference::Start(fault, at) => format!("With {} at {}", noun(fault), exact_time(*at)),
             Difference::NoFault => "Without any fault".to_owned(),
@@ -133,6 +141,7 @@ fn start(fault: &Fault) -> String {
 fn size(fault: &Fault) -> String {
     let size = match fault {
         Fault::ClockJump(jump) => Some(Span::from_micros(jump.by.0.unsigned_abs())),
+        Fault::Delay(delay) => Some(delay.extra.0),
         Fault::Pause(_) | Fault::Suspend(_) | Fault::Partition(_) => fault.span().map(Span::from),
         _ => None,
     };

@@ -278,6 +278,7 @@ pub fn search_answer_json(answer: &SearchAnswer, link: Option<&str>) -> Value {
     report["notes"] = answer.notes().into();
     report["instruction"] = answer.instruction.clone().into();
     report["flaw"] = answer.has_flaw.into();
+    report["coverage"] = answer.covered.json();
     report["repeated_write"] = answer.repeats_write.into();
     report
 }

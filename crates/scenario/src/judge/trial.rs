@@ -7,14 +7,14 @@ use actors::types::{Note, SimTypes};
 use document::Dur;
 use document::limits::HORIZON_MAX;
 use document::model::{Fault, Lock, Scenario, time_in};
-use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
+use kernel::{FaultId, Health, Plan, Record, RecordKind, SimTime, Span, Trace, World};
 
 use super::cancel;
 use super::reruns::Rerun;
 use crate::judge::assessment::{Assessment, Assessor, Unsettled};
 use crate::judge::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
 use crate::judge::verdict::{Activity, Verdict, verdict};
-use crate::world::topology::{Group, Member, Topology, plan_fault, plan_until};
+use crate::world::topology::{Group, Member, PlannedFault, Topology, plan_fault, plan_until};
 
 /// See [`Simulation::STEPS_MAX`](crate::Simulation::STEPS_MAX).
 pub(crate) const STEPS_MAX: u64 = 2_000_000;
@@ -208,7 +208,20 @@ impl Trial {
     /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
     /// need, such as the messages between servers.
     pub fn settle_with_facts(mut self) -> (Judged, Facts) {
-        self.settle_in_place()
+        self.settle_or_end(None)
+    }
+
+    /// Does the same as [`Trial::settle_with_facts`], but ends as soon as all faults and all workers are over and the run has
+    /// settled. The servers' heartbeats from then on would change neither the assessment nor a count of the verdict.
+    pub fn settle_early(&mut self) -> (Judged, Facts) {
+        let end_of = |(fault, planned): (&Fault, &PlannedFault)| {
+            let delay = if let Fault::Delay(delay) = fault { delay.extra.0 } else { Span::ZERO };
+            planned.at.map_or(i64::MAX, |at| (at + planned.span.unwrap_or_default() + delay).display_micros())
+        };
+        let faults = self.scenario.fault.iter().filter(|fault| fault.enabled()).zip(&self.topology.faults);
+        let faults_end = faults.map(end_of).max().unwrap_or(0);
+        // A sweeper writes without any worker.
+        self.settle_or_end(self.scenario.sweeper.is_empty().then_some(faults_end))
     }
 
     /// Gives the scenario a longer duration, up to which the trial can then run.
@@ -227,12 +240,42 @@ impl Trial {
     }
 
     pub(super) fn run_until_settled(&mut self) -> Judged {
-        self.settle_in_place().0
+        self.settle_or_end(None).0
     }
 
-    /// Does the same as [`Trial::settle_with_facts`], and keeps the trial at its end.
-    pub fn settle_in_place(&mut self) -> (Judged, Facts) {
-        self.run_until(SimTime::NEVER);
+    /// Advances to `until`. If all workers are over after `early_from`, in microseconds, returns the result there if it is
+    /// final. That is tried only once.
+    fn advance_or_end(&mut self, until: SimTime, early_from: &mut Option<i64>) -> Option<(Judged, Facts)> {
+        while let Some(from) = *early_from
+            && !self.is_spent()
+        {
+            self.steps += step(&mut self.world, until, &mut self.trace)?;
+            // The instant does not decide the result, so it must not limit a region.
+            if self.now().display_micros() > from && self.are_workers_over() {
+                *early_from = None;
+                let facts = self.facts();
+                let (judged, is_over) = self.judge_now(&facts, false, false);
+                let has_all_decisions = facts.writes.len() >= facts.sent_writes.len();
+                if is_over && has_all_decisions && !judged.ends_idle {
+                    return Some((judged, facts));
+                }
+            }
+        }
+        self.advance(until);
+        None
+    }
+
+    fn are_workers_over(&self) -> bool {
+        self.topology.group(Group::Workers).all(|member| match self.world.machine(member.process) {
+            Actor::Worker(worker) => worker.is_over() || self.world.health(member.process) == Health::Down,
+            _ => false,
+        })
+    }
+
+    fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
+        if let Some(early) = self.advance_or_end(self.horizon, &mut early_from) {
+            return early;
+        }
         let mut facts = self.facts();
         let (first, mut is_over) = self.judge_now(&facts, self.is_spent(), false);
         let (mut last, mut further) =
@@ -243,7 +286,10 @@ impl Trial {
             let longer = self.longer();
             let latest = if self.now() < longer { longer } else { SimTime::NEVER };
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
-            self.advance(until);
+            if let Some(early) = self.advance_or_end(until, &mut early_from) {
+                (last, facts) = early;
+                break;
+            }
             facts = self.facts();
             (last, is_over) = self.judge_now(&facts, false, false);
             let why = last.assessment.unsettled;

@@ -44,7 +44,8 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         }
         Task::Counterexample { document, faults } => {
             let document = parse(document)?;
-            let bounds = Bounds { faults: *faults, budget: COUNTEREXAMPLE_RUNS, ..Bounds::default() };
+            let bounds =
+                Bounds { faults: *faults, kinds: LockFault::KINDS.to_vec(), budget: COUNTEREXAMPLE_RUNS };
             let search = CounterexampleSearch::new(&document, bounds).map_err(text)?;
             Box::new((search.with_budget(COUNTEREXAMPLE_STEPS), document))
         }

@@ -25,8 +25,6 @@ pub(crate) struct Lengths {
     pub(crate) long: Span,
     /// Also outlasts the scenario, the wait for the next worker, and the lifetimes of fences, keys and connections.
     pub(crate) longest: Span,
-    /// Pause of a store during which a worker sends its request again.
-    pub(crate) slow_store: Span,
     duration: Span,
     /// True if `longest` outlasts a [`Stated`] duration.
     pub(crate) has_stated: bool,
@@ -54,13 +52,11 @@ impl Lengths {
         let stated = stated.filter(|length| *length <= STATED_MAX).max();
         let long = Self::outlasting(takeover, lease);
         let longest = (long + wait).max(duration) + stated.unwrap_or_default();
-        let timeouts = scenario.worker.iter().map(|worker| worker.store_timeout());
         Self {
             lease,
             takeover,
             long,
             longest: longest.min(HORIZON_MAX.scaled(1, 2)),
-            slow_store: timeouts.min().unwrap_or_default().times(3).min(SERVER_PAUSE_MAX),
             duration,
             has_stated: stated.is_some(),
         }
@@ -76,7 +72,7 @@ impl Lengths {
         (long + succession(lock)).rounded_up_to(Span::from_secs(1)).min(HORIZON_MAX.scaled(1, 2))
     }
 
-    /// Returns the lengths that every kind of fault has, `long` first. One of them ends within the lease and the scenario.
+    /// Returns the lengths of the faults that a search combines, `long` first. One of them ends within the lease and the scenario.
     pub(crate) fn all(&self) -> Vec<Span> {
         let short = self.lease.scaled(1, 4);
         let mut all = vec![self.long, short];

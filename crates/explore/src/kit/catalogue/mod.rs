@@ -1,6 +1,6 @@
-//! The faults that are worth trying in a scenario: their kinds, targets, starts and lengths.
+//! The faults that are worth trying in a scenario: their kinds, their targets and their longest sizes.
 //!
-//! The questions that add faults take them from here. They only filter the list, and set a budget.
+//! The [sweep](super::sweep) gives them their starts and ends. A question only filters the list.
 
 mod lengths;
 mod order;
@@ -8,36 +8,37 @@ mod own_fault;
 mod splits;
 mod starts;
 
-use std::sync::Arc;
-
+use document::Document;
 use document::limits::DELAY_MAX;
-use document::model::{FaultKind, StoreKind};
-use kernel::Span;
+use document::model::{Fault, FaultKind, StoreKind};
+use kernel::{ProcessId, Span};
 use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
 
 pub(crate) use self::lengths::{
     Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, succession, untried,
 };
-pub(crate) use self::own_fault::OwnFault;
+pub(crate) use self::order::Inputs;
+pub(crate) use self::own_fault::{OwnFault, outlasting, own_entries};
 pub(crate) use self::splits::leader;
-pub(crate) use self::starts::{
-    Starts, after_events, around_grants, before_checked_writes, before_writes, ends_between_actions,
-};
+pub(crate) use self::starts::{after_events, around_grants, before_checked_writes, before_writes};
 use super::new_fault::{Form, NewFault};
 
 /// Kinds of the faults that `fix` and `compare` try.
-pub(crate) const KINDS: [FaultKind; 6] = [
+pub(crate) const KINDS: [FaultKind; 7] = [
     FaultKind::Pause,
     FaultKind::Partition,
     FaultKind::Delay,
     FaultKind::Crash,
     FaultKind::Failover,
     FaultKind::ClockJump,
+    FaultKind::Terminate,
 ];
 
 /// Clocks at half and at twice their speed, and at a tenth and ten times.
 const DRIFTS_PPM: [i32; 4] = [-500_000, 1_000_000, -900_000, 9_000_000];
+/// Length of the fault that delays one message. A start is at most a step before that message.
+const ONE_MESSAGE: Span = Span::from_millis(2);
 
 /// Part that the target of a fault plays in the run without faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -61,23 +62,69 @@ impl Role {
     }
 }
 
-/// A fault with the starts to try. Some documents do not allow it.
+/// A fault with its longest size. Some documents do not allow it.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
     pub(crate) fault: NewFault,
     pub(crate) role: Role,
-    /// True if its size is [`Lengths::long`], or if it has none.
-    pub(crate) is_long: bool,
-    pub(crate) starts: Arc<Starts>,
+    /// The process among whose inputs it starts; `None` if it hits nobody.
+    pub(crate) target: Option<ProcessId>,
+    /// The worker that it hits, also through a sidecar.
+    pub(crate) worker: Option<ProcessId>,
+    /// True if the same fault of an equal process stands for this one.
+    pub(crate) has_stand_in: bool,
+    /// The fault of the document that it varies.
+    own: Option<Fault>,
 }
 
-/// Returns the faults for the scenario of a run without faults, those of the workers first.
-pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
-    let (scenario, holder) = (&calm.scenario, starts::holder(calm));
-    let servers = scenario.lock.nodes();
+impl Entry {
+    const fn new(fault: NewFault, role: Role, target: Option<ProcessId>) -> Self {
+        Self { fault, role, target, worker: None, has_stand_in: false, own: None }
+    }
+
+    /// Returns the entry with at most this size.
+    pub(crate) fn at_most(mut self, size: Span) -> Self {
+        if self.fault.size() > Some(size) {
+            self.fault = self.fault.resized(size);
+        }
+        self
+    }
+
+    /// Returns an entry for a fault of the document with the length that it has there.
+    pub(crate) fn with_own_length(mut self) -> Self {
+        if let Some(own) = &self.own {
+            self.fault.length = own.span().map(Span::from);
+        }
+        self
+    }
+
+    /// Returns the fault as a scenario has it; `None` if the document does not allow it.
+    pub(crate) fn parts(&self, document: &Document) -> Option<Vec<Fault>> {
+        if let Some(own) = &self.own {
+            return Some(vec![own.clone()]);
+        }
+        let mut parts = self.fault.alone_in(document, Span::from_millis(1))?.0.scenario().ok()?.fault;
+        parts.retain(Fault::enabled);
+        Some(parts)
+    }
+}
+
+/// Returns the faults for the scenario of a run without faults, those of the holder first. `stand_ins` has the process that
+/// stands for each.
+pub(crate) fn catalogue(
+    calm: &Run,
+    holder: Option<ProcessId>,
+    stand_ins: &[ProcessId],
+    lengths: &Lengths,
+) -> Vec<Entry> {
+    let (scenario, topology) = (&calm.scenario, &calm.topology);
+    let first_hold = calm.facts.beliefs.first();
+    let leader = leader(calm, first_hold.map_or(calm.end(), |hold| hold.from));
     let groups = [Group::Workers, Group::LockService, Group::Stores, Group::Others, Group::Sweepers];
+    let mut members: Vec<&Member> = groups.iter().flat_map(|group| topology.group(*group)).collect();
+    kernel::order::by_key(&mut members, |member| Some(member.process) != holder);
     let mut all = Vec::new();
-    for member in groups.iter().flat_map(|group| calm.topology.group(*group)) {
+    for member in members {
         let role = match member.group {
             Group::Workers if Some(member.process) == holder => Role::Holder,
             Group::Workers => Role::Worker,
@@ -85,107 +132,95 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
             Group::Stores => Role::Store,
             Group::Others | Group::Sweepers => Role::Other,
         };
-        let starts = Arc::new(Starts::of(calm, member.process));
-        let of_clock = match holder {
-            Some(holder) if role == Role::Worker => Arc::new(starts.of_rivals_clock(calm, holder)),
-            _ => Arc::clone(&starts),
-        };
-        let entry = |(fault, is_long): (NewFault, bool)| {
-            let is_of_clock = matches!(fault.form, Form::Jump(_) | Form::Drift(_));
-            Entry { fault, role, is_long, starts: Arc::clone(if is_of_clock { &of_clock } else { &starts }) }
-        };
-        all.extend(faults_of(calm, member, lengths).into_iter().map(entry));
-    }
-    if let Some(hold) = calm.facts.beliefs.first()
-        && let Some(leader) = leader(calm, hold.from)
-    {
-        let length = Lengths::with_failover(lengths.long, &scenario.lock);
-        for fault in splits::splits(calm, leader, hold.worker, length) {
-            all.push(Entry {
-                fault,
-                role: Role::Server,
-                is_long: true,
-                starts: Arc::new(Starts::of_split(calm, leader)),
-            });
+        let owner = topology.lock_owner(member.process);
+        let worker = Some(owner).filter(|owner| topology.members[owner.index()].group == Group::Workers);
+        let has_stand_in =
+            stand_ins[member.process.index()] != member.process || is_further_follower(calm, member, leader);
+        for fault in faults_of(calm, member, Some(member.process) == leader, lengths) {
+            all.push(Entry { worker, has_stand_in, ..Entry::new(fault, role, Some(member.process)) });
         }
     }
-    let of_server = all.iter().find(|entry| entry.role == Role::Server).or(all.first());
-    let Some(starts) = of_server.map(|entry| Arc::clone(&entry.starts)) else { return all };
+    if let Some((hold, leader)) = first_hold.zip(leader) {
+        let length = Lengths::with_failover(lengths.long, &scenario.lock).max(lengths.longest);
+        for fault in splits::splits(calm, leader, hold.worker, length) {
+            all.push(Entry::new(fault, Role::Server, Some(leader)));
+        }
+    }
     let jump = lengths.long.display_micros();
-    for (form, length) in [(Form::Crash, Some(RESTART)), (Form::Jump(jump), None), (Form::Jump(-jump), None)]
+    for (form, length) in
+        [(Form::Crash, Some(lengths.longest)), (Form::Jump(jump), None), (Form::Jump(-jump), None)]
     {
-        let fault = NewFault { form, on: servers.to_vec(), other_side: Vec::new(), length };
-        all.push(Entry { fault, role: Role::Servers, is_long: true, starts: Arc::clone(&starts) });
+        let fault = NewFault { form, on: scenario.lock.nodes().to_vec(), other_side: Vec::new(), length };
+        all.push(Entry::new(fault, Role::Servers, leader));
     }
     all
 }
 
-/// Returns the delay of one write of the holder, which the holder's retry overtakes. It is no entry of the [`catalogue`],
-/// because no lock has an effect on it.
-pub(crate) fn late_write(calm: &Run, lengths: &Lengths) -> Option<Entry> {
-    /// Length of the fault. Later messages have their usual delay.
-    const BRIEF: Span = Span::from_millis(100);
-    let holder = starts::holder(calm)?;
-    let form = Form::Delay("stores", lengths.slow_store.scaled(1, 2).min(DELAY_MAX));
-    let starts = Starts { points: before_writes(calm, holder), ..Starts::of(calm, holder) };
-    let fault = NewFault::new(form, calm.topology.name(holder), Some(BRIEF));
-    Some(Entry { fault, role: Role::Holder, is_long: false, starts: Arc::new(starts) })
+/// Returns true for a server that does not lead, if an earlier one is like it: no host or link has settings of its own, and no
+/// other process shares its host.
+fn is_further_follower(calm: &Run, server: &Member, leader: Option<ProcessId>) -> bool {
+    let Run { scenario, topology, .. } = calm;
+    let is_plain_follower = |member: &Member| {
+        let is_alone =
+            topology.members.iter().all(|other| other.process == member.process || other.host != member.host);
+        member.group == Group::LockService && Some(member.process) != leader && is_alone
+    };
+    scenario.host.is_empty()
+        && scenario.network.link.is_empty()
+        && is_plain_follower(server)
+        && topology.members[..server.process.index()].iter().any(is_plain_follower)
 }
 
-/// Returns the faults of one process, each with [`Entry::is_long`].
-fn faults_of(calm: &Run, member: &Member, lengths: &Lengths) -> Vec<(NewFault, bool)> {
-    let (servers, is_worker) = (calm.scenario.lock.nodes(), member.group == Group::Workers);
+fn faults_of(calm: &Run, member: &Member, leads: bool, lengths: &Lengths) -> Vec<NewFault> {
+    let (has_servers, is_worker) = (!calm.scenario.lock.nodes().is_empty(), member.group == Group::Workers);
     let is_beside_server =
         is_worker && calm.topology.group(Group::LockService).any(|server| server.host == member.host);
+    let (longest, delay) = (Some(lengths.longest), lengths.longest.min(DELAY_MAX));
     let mut all = Vec::new();
-    let mut add = |form: Form, length: Option<Span>, is_long: bool| {
-        let fault = NewFault::new(form, &member.name, length);
-        if all.iter().all(|(known, _)| *known != fault) {
-            all.push((fault, is_long));
-        }
-    };
+    let mut add = |form: Form, length: Option<Span>| all.push(NewFault::new(form, &member.name, length));
     for kind in FaultKind::ALL {
-        for size in lengths.all() {
-            let (length, is_long) = (Some(size), size == lengths.long);
-            match kind {
-                FaultKind::Pause if is_worker => add(Form::Pause, length, is_long),
-                FaultKind::Pause => add(Form::Pause, Some(size.min(SERVER_PAUSE_MAX)), is_long),
-                FaultKind::Suspend if is_beside_server => add(Form::SharedHostSuspension, length, is_long),
-                FaultKind::Partition => add(Form::Partition("others"), length, is_long),
-                FaultKind::Delay => add(Form::Delay("others", size.min(DELAY_MAX)), length, is_long),
-                FaultKind::Crash => add(Form::Crash, length, is_long),
-                // A failover finds its own target, so only the first server stands for it.
-                FaultKind::Failover if servers.first().is_none_or(|first| **first != *member.name) => {}
-                FaultKind::Failover => {
-                    add(Form::Failover, length, is_long);
-                    add(Form::Failover, Some(RESTART), false);
-                }
-                FaultKind::ClockDrift => {
-                    DRIFTS_PPM.into_iter().for_each(|ppm| add(Form::Drift(ppm), Some(lengths.longest), true))
-                }
-                FaultKind::ClockJump if size < lengths.long => {}
-                FaultKind::ClockJump => {
-                    add(Form::Jump(size.display_micros()), None, is_long);
-                    add(Form::Jump(-size.display_micros()), None, is_long);
-                }
-                _ => add(Form::Other(kind), length, is_long),
+        match kind {
+            FaultKind::Pause if is_worker => {
+                add(Form::Pause, longest);
+                add(Form::PauseBeforeSend, longest);
             }
+            FaultKind::Pause => add(Form::Pause, Some(lengths.longest.min(SERVER_PAUSE_MAX))),
+            FaultKind::Suspend if is_beside_server => add(Form::SharedHostSuspension, longest),
+            FaultKind::Partition => {
+                if is_worker && has_servers {
+                    add(Form::CUT_OFF, longest);
+                }
+                add(Form::Partition("others"), longest);
+            }
+            FaultKind::Delay => {
+                add(Form::Delay("others", delay), Some(delay));
+                if is_worker {
+                    add(Form::LateMessage("stores", delay), Some(ONE_MESSAGE));
+                    add(Form::LateMessage("lock", delay), Some(ONE_MESSAGE));
+                }
+            }
+            FaultKind::Crash => {
+                if is_worker {
+                    add(Form::Crash, None);
+                    add(Form::HostFailure, None);
+                }
+                add(Form::Crash, longest);
+            }
+            // A failover finds its own target.
+            FaultKind::Failover if leads => add(Form::Failover, longest),
+            FaultKind::Failover => {}
+            FaultKind::ClockDrift => DRIFTS_PPM.into_iter().for_each(|ppm| add(Form::Drift(ppm), longest)),
+            FaultKind::ClockJump => {
+                for size in lengths.all().into_iter().filter(|size| *size >= lengths.long) {
+                    add(Form::Jump(size.display_micros()), None);
+                    add(Form::Jump(-size.display_micros()), None);
+                }
+                if let Some(by) = jump_to_earlier_write(calm, member) {
+                    add(Form::Jump(by), None);
+                }
+            }
+            _ => add(Form::Other(kind), longest),
         }
-    }
-    if is_worker {
-        add(Form::PauseBeforeSend, Some(lengths.long), true);
-        if !servers.is_empty() {
-            add(Form::CUT_OFF, Some(lengths.long), true);
-        }
-        add(Form::HostFailure, None, true);
-        add(Form::Crash, None, true);
-        if let Some(by) = jump_to_earlier_write(calm, member) {
-            add(Form::Jump(by), None, false);
-        }
-    } else if member.group == Group::LockService {
-        add(Form::Crash, Some(RESTART), false);
-    } else if member.group == Group::Stores {
-        add(Form::Pause, Some(lengths.slow_store), false);
     }
     all
 }

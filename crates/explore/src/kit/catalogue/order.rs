@@ -10,10 +10,11 @@ use crate::kit::timed_fault::is_whole;
 
 /// The instants at which one process takes an input, in microseconds and in order. A fault of the network hits a message
 /// when it leaves, so those instants count too.
-pub(super) struct Inputs(Vec<u64>);
+#[derive(Debug)]
+pub(crate) struct Inputs(Vec<u64>);
 
 impl Inputs {
-    pub(super) fn of(run: &Run, process: ProcessId) -> Self {
+    pub(crate) fn of(run: &Run, process: ProcessId) -> Self {
         let concerning = run.trace.records().iter().filter(|record| match record.what {
             RecordKind::Input(_) => record.process == process,
             RecordKind::Sent { to, .. } => to == process,
@@ -23,20 +24,14 @@ impl Inputs {
     }
 
     /// Returns the first of the instants after this one.
-    pub(super) fn next(&self, at: SimTime) -> Option<SimTime> {
+    fn next(&self, at: SimTime) -> Option<SimTime> {
         let next = self.0.get(self.0.partition_point(|input| *input <= at.as_micros()))?;
         Some(SimTime::ZERO + Span::from_micros(*next))
     }
 
-    /// Returns the last of the instants that is more than a step before this one.
-    pub(super) fn previous(&self, at: SimTime) -> Option<SimTime> {
-        let earlier = &self.0[..self.0.partition_point(|input| input + STEP_MICROS < at.as_micros())];
-        Some(SimTime::ZERO + Span::from_micros(*earlier.last()?))
-    }
-
     /// Returns a start before what the process does at this instant, and after all its earlier inputs. A fault precedes
     /// the inputs of its own instant.
-    pub(super) fn just_before(&self, at: SimTime) -> Span {
+    pub(crate) fn just_before(&self, at: SimTime) -> Span {
         let at = at.as_micros();
         let previous = self.0[..self.0.partition_point(|input| *input < at)].last();
         let mut starts =
@@ -45,7 +40,7 @@ impl Inputs {
     }
 
     /// Returns a start after what the process does at this instant, and before its next input.
-    pub(super) fn just_after(&self, at: SimTime) -> Span {
+    pub(crate) fn just_after(&self, at: SimTime) -> Span {
         let (at, next) = (at.as_micros(), self.next(at).map(SimTime::as_micros));
         let mut starts = UNITS.into_iter().map(|unit| (at / unit + 1) * unit);
         Span::from_micros(starts.find(|start| next.is_none_or(|next| *start <= next)).unwrap_or(at + 1))

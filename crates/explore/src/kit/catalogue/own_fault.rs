@@ -1,11 +1,72 @@
-//! The catalogue's starts for a fault that the document already has.
+//! The entries and the starts for a fault that the document already has.
 
+use document::limits::{DELAY_MAX, HORIZON_MAX};
+use document::model::{Fault, PausePoint};
 use document::{Document, FaultKey, Path, skip_invalid};
 use kernel::{ProcessId, Span};
-use scenario::{Run, simulate};
+use scenario::{Group, Run, simulate};
 
 use super::order::between_steps;
 use super::starts::before_writes;
+use super::{Entry, Lengths, Role};
+use crate::kit::new_fault::{Form, NewFault};
+
+/// Returns a size that the durations of a scenario do not outlast, and that is well above the fault's own.
+pub(crate) fn outlasting(own: Span, lengths: &Lengths) -> Span {
+    own.times(3).max(own + lengths.long).min(HORIZON_MAX.scaled(1, 2))
+}
+
+/// Returns the ways to vary a fault of a document, for the run `without` it. The first one varies its length if it has one.
+pub(crate) fn own_entries(
+    without: &Run,
+    holder: Option<ProcessId>,
+    document: &Document,
+    own: &Fault,
+    lengths: &Lengths,
+) -> Vec<Entry> {
+    let length = own.span().map(|length| length.0);
+    let longest = length.map(|length| outlasting(length, lengths));
+    let mut forms = Vec::new();
+    match own {
+        Fault::Pause(pause) if pause.point == PausePoint::BeforeSend => {
+            forms.push((Form::PauseBeforeSend, longest))
+        }
+        Fault::ClockJump(jump) => {
+            let larger = outlasting(Span::from_micros(jump.by.0.unsigned_abs()), lengths).display_micros();
+            forms.extend(
+                [jump.by.0, larger * jump.by.0.signum(), jump.by.0 / 2].map(|by| (Form::Jump(by), None)),
+            );
+        }
+        Fault::Delay(delay) => {
+            forms.push((Form::Other(own.kind()), longest));
+            forms.push((
+                Form::LateMessage("stores", outlasting(delay.extra.0, lengths).min(DELAY_MAX)),
+                length,
+            ));
+        }
+        _ => forms.push((Form::Other(own.kind()), longest)),
+    }
+    let name =
+        [FaultKey::ON, FaultKey::FROM].into_iter().find_map(|key| document.get(&Path::fault(own.id(), key)));
+    let named = name.as_deref().and_then(|name| without.topology.process(name));
+    let worker = named.filter(|process| without.topology.members[process.index()].group == Group::Workers);
+    // With the role of a server, it starts between the moments of the lock service and of all who do the job.
+    let entry = |(form, length)| Entry {
+        worker,
+        own: Some(own.clone()),
+        ..Entry::new(
+            NewFault {
+                form,
+                on: Vec::from_iter(name.clone().filter(|_| named.is_some())),
+                other_side: Vec::new(),
+                length,
+            },
+            Role::Server,
+            named.or(holder),
+        )
+    };
+    forms.into_iter().map(entry).collect()
+}
 
 /// The run without one fault, and the processes that this fault can hit.
 pub(crate) struct OwnFault {

@@ -45,19 +45,25 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
         }
         (Form::CUT_OFF | Form::Refusal, _) => format!("{name} is cut off from the lock service"),
         (Form::Partition(_), _) => format!("{name} is cut off from all other hosts"),
-        (Form::Delay("stores", _), _) => format!("{its} write is delayed"),
+        (Form::LateMessage("stores", _), _) => format!("{its} write is delayed"),
+        (Form::LateMessage(..), _) => format!("{its} request to the lock service is delayed"),
         (Form::Delay(..), _) => format!("{its} messages are delayed"),
         (Form::Crash, _) if fault.length.is_some() => format!("{name} is down"),
         (Form::Crash, _) => format!("{name} crashes"),
         (Form::HostFailure, _) => format!("{its} host fails"),
         (Form::Drift(ppm), _) => format!("{its} clock runs {}", if ppm < 0 { "slow" } else { "fast" }),
+        (Form::SIGTERM, _) => format!("{name} gets SIGTERM"),
         (Form::Other(_), _) => format!("{name} has a fault"),
     }
 }
 
 /// Returns the words for the size of a fault, with their leading space: " for 25 s".
 pub(crate) fn size(fault: &NewFault) -> String {
-    let word = if matches!(fault.form, Form::Jump(_) | Form::Delay(..)) { "by" } else { "for" };
+    let word = if matches!(fault.form, Form::Jump(_) | Form::Delay(..) | Form::LateMessage(..)) {
+        "by"
+    } else {
+        "for"
+    };
     fault.size().map_or_else(String::new, |size| format!(" {word} {}", rounded_length(size)))
 }
 

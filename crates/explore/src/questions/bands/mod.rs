@@ -9,8 +9,9 @@ use scenario::{Band, Colour, Move, Preview, Run, Trial, simulate};
 
 pub use self::pause_point::starts_after_checks;
 use self::samples::{Samples, Shown};
-use crate::kit::catalogue::{Starts, around_grants, before_writes};
+use crate::kit::catalogue::{around_grants, before_writes};
 use crate::kit::new_fault::Form;
+use crate::kit::sweep::beside_moments;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::with_time;
 use crate::kit::vary::Vary;
@@ -143,7 +144,7 @@ fn instants(run: &Run, processes: &mut dyn Iterator<Item = ProcessId>) -> Vec<u6
         for step in before_writes(run, process).into_iter().map(steps) {
             all.extend([step, step.saturating_sub(1), step + 1]);
         }
-        all.extend(Starts::of(run, process).all().take(STARTS_MAX).map(steps));
+        all.extend(beside_moments(run, process).into_iter().take(STARTS_MAX).map(steps));
     }
     all
 }

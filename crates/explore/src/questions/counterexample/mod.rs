@@ -1,8 +1,8 @@
 //! Faults that make a scenario do harm.
 //!
-//! [`CounterexampleSearch`] disables the faults of the document and adds those of the catalogue. The probes of the verdict
-//! come first. Single faults follow, at their listed starts and then at the other times.
-//! Last come combinations: the same fault of several processes at once, and then further faults for the runs
+//! [`CounterexampleSearch`] disables the faults of the document and adds those of the catalogue. Single faults
+//! come first, from the [sweep](crate::kit::sweep).
+//! Then come combinations: the same fault of several processes at once, and then further faults for the runs
 //! that came closest to harm. The faults that are found are reduced to the fewest and shortest ones.
 //!
 //! A holder that repeats its own write does damage under any lock, so the search continues after such a run.
@@ -25,7 +25,6 @@
 
 mod part;
 mod plan;
-mod probing;
 mod result;
 mod shrink;
 
@@ -34,31 +33,31 @@ use std::sync::Arc;
 use document::model::{At, Fault, FaultKind};
 use document::text::{exact_time, join_words, rounded_length};
 use document::{Document, FaultKey, Path, Problems};
-use kernel::Span;
+use kernel::{SimTime, Span};
 use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
 
 use self::part::{Part, Placed, Space, Task, Tried};
 use self::plan::Plan;
-use self::probing::Flaw;
 pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::{rounded_up, roundest};
-use crate::kit::catalogue::{Entry, Role};
+use crate::kit::catalogue::{Entry, RESTART, Role};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::limits;
 use crate::kit::labels::instruction::instruction;
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::outcome::Outcome;
 use crate::kit::runner::Work;
 use crate::kit::search::{STEPS_MAX, Search};
-use crate::kit::survey::Survey;
+use crate::kit::sweep::{Budget, Query, Record, Survey, Sweep};
 use crate::kit::violation::{Sought, Violation};
 
 /// Limits of a search for counterexamples.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Bounds {
-    /// Maximum number of faults in one run.
+    /// Maximum number of faults in one run. The same fault of all servers at once counts as one.
     pub faults: usize,
     pub kinds: Vec<FaultKind>,
     /// Maximum number of simulations, including those that reduce the faults.
@@ -73,26 +72,42 @@ impl Default for Bounds {
     }
 }
 
-/// Returns false for the faults that the probes and the combinations cover, and for a crash without a restart, after which
-/// a worker can do no harm.
-fn is_single(entry: &Entry) -> bool {
-    let is_probed = matches!(entry.fault.form, Form::PauseBeforeSend | Form::CUT_OFF);
-    let is_endless = entry.fault.length.is_none() && !entry.fault.form.kind().is_instant();
-    !is_probed && !is_endless && entry.role != Role::Servers
+/// Returns a fault with the sizes that it has in a combination. Those that aim at one message have none, and neither has a
+/// crash without a restart, after which a worker can do no harm.
+fn in_combinations(entry: &Entry, survey: &Survey) -> Vec<Entry> {
+    let fault = &entry.fault;
+    let is_aimed = matches!(fault.form, Form::PauseBeforeSend | Form::CUT_OFF | Form::LateMessage(..));
+    let is_endless = fault.length.is_none() && !fault.form.kind().is_instant();
+    if is_aimed || is_endless || entry.role == Role::Servers {
+        return Vec::new();
+    }
+    if !fault.has_ends() {
+        return vec![entry.clone()];
+    }
+    let restart = (entry.role == Role::Server && fault.form.kind().is_crash()).then_some(RESTART);
+    survey.lengths.all().into_iter().chain(restart).map(|size| entry.clone().at_most(size)).collect()
+}
+
+/// Returns a sweep for each kind of fault. Those of the stores have their own, so that a repeated write is seen early.
+fn sweeps(survey: &Arc<Survey>, faults: Vec<Entry>, sought: Sought, budget: Budget) -> Vec<Sweep> {
+    let group = |entry: &Entry| (entry.role == Role::Store, entry.fault.form.kind() as usize);
+    let mut faults = faults;
+    kernel::order::by_key(&mut faults, group);
+    let of_group = |same: &[Entry]| Sweep::new(survey, Query::new(same.to_vec(), sought, budget));
+    faults.chunk_by(|one, next| group(one) == group(next)).map(of_group).collect()
 }
 
 /// Findings of a search with one fault.
 pub(crate) struct SingleFault {
     /// The document with a violation that another lock or store could prevent.
     pub(crate) flaw: Option<Document>,
-    /// The fault of that document, and its start; `None` if it needs none.
+    /// The fault of that document, and its start; `None` if it needs none. That of all servers names those that it needs.
     pub(crate) fault: Option<(NewFault, Span)>,
     /// True if that violation is a lost grant without damage.
     pub(crate) loses_only_grant: bool,
     /// A fault after which a worker applies its own write twice.
     pub(crate) repeat: Option<NewFault>,
-    /// True if the budget ended before each fault was tried.
-    pub(crate) is_cut_short: bool,
+    pub(crate) covered: Covered,
     pub(crate) work: Work,
 }
 
@@ -120,8 +135,6 @@ pub struct CounterexampleSearch {
     repeat: Option<NewFault>,
     /// Number of runs with a violation that is not sought.
     other_violations: u64,
-    /// True if the run without faults gets no work done.
-    does_no_work: bool,
     covered: Coverage,
     judged: u64,
     unjudged: Vec<(Unsettled, u64)>,
@@ -135,19 +148,26 @@ impl CounterexampleSearch {
     /// # Errors
     /// If the document is invalid, or if the bounds allow no fault.
     pub fn new(document: &Document, bounds: Bounds) -> Result<Self, Problems> {
-        Self::seeking(document, bounds, Sought::AnyViolation)
+        Self::start(document, bounds, Sought::AnyViolation, &|_| true, Budget::ENDLESS)
     }
 
-    pub(crate) fn seeking(document: &Document, bounds: Bounds, sought: Sought) -> Result<Self, Problems> {
-        Self::among(document, bounds, sought, &|_| true)
+    /// Starts a search for one fault that ends when it has an answer: after round 0 of its sweeps, or after `runs` runs.
+    pub(crate) fn for_one_fault(
+        document: &Document,
+        (kinds, runs): (&[FaultKind], u64),
+        sought: Sought,
+        is_wanted: &dyn Fn(&Entry) -> bool,
+    ) -> Result<Self, Problems> {
+        let bounds = Bounds { faults: 1, kinds: kinds.to_vec(), budget: runs };
+        Self::start(document, bounds, sought, is_wanted, Budget::FIRST_ROUND)
     }
 
-    /// Starts a search with only some of the faults that the bounds allow.
-    pub(crate) fn among(
+    fn start(
         document: &Document,
         bounds: Bounds,
         sought: Sought,
-        is_wanted: &dyn Fn(Form) -> bool,
+        is_wanted: &dyn Fn(&Entry) -> bool,
+        of_sweeps: Budget,
     ) -> Result<Self, Problems> {
         let Bounds { faults, mut kinds, budget } = bounds;
         let mut document = document.clone();
@@ -157,31 +177,37 @@ impl CounterexampleSearch {
         let scenario = document.scenario()?;
         let problem = |message, hint: &str| document.problem_at("fault", message, Some(hint.to_owned()));
         let no_fault = || problem("there is no fault to try", "allow at least one fault of one kind");
-        let (survey, _) = Survey::of(&document, None).ok_or_else(no_fault)?;
+        let survey = Arc::new(Survey::of(&document).ok_or_else(no_fault)?.0);
         let is_chosen = |entry: &Entry| {
-            let form = entry.fault.form;
-            form.is_among(&kinds)
-                && is_wanted(form)
-                && is_single(entry)
-                && document.accepts_fault(form.kind(), &entry.fault.on[0])
+            let fault = &entry.fault;
+            // With one server, a crash of all is a crash of that one.
+            let is_new = entry.role != Role::Servers || fault.on.len() > 1;
+            is_new
+                && fault.form.is_among(&kinds)
+                && is_wanted(entry)
+                && document.accepts_fault(fault.form.kind(), &fault.on[0])
         };
-        let choices = survey.chosen(&is_chosen);
-        if choices.is_empty() || faults == 0 {
+        let singles = survey.chosen(&is_chosen);
+        if singles.is_empty() || faults == 0 {
             return Err(no_fault().into());
         }
         if budget == 0 {
             return Err(problem("the search has no budget", "allow at least one simulation").into());
         }
-        kinds.retain(|kind| choices.iter().any(|choice| choice.fault.form.kind() == *kind));
-        let mut lengths = survey.lengths.all();
-        lengths.retain(|length| choices.iter().any(|choice| choice.fault.size() == Some(*length)));
-        let (last_start, has_store) = (scenario.duration.0, !scenario.store.is_empty());
-        let space = Arc::new(Space { document, survey, choices, sought });
+        let mut lengths: Vec<Span> = singles.iter().filter_map(|single| single.fault.size()).collect();
+        kernel::order::by_key(&mut lengths, |length| std::cmp::Reverse(*length));
+        lengths.dedup();
+        let combined = survey.entries.iter().filter(|entry| faults > 1 && is_chosen(entry));
+        let choices = combined.flat_map(|entry| in_combinations(entry, &survey)).collect();
+        kinds.retain(|kind| singles.iter().any(|single| single.fault.form.kind() == *kind));
+        let (last_start, has_store) = (survey.scenario.duration.0, !scenario.store.is_empty());
+        let sweeps = sweeps(&survey, singles, sought, of_sweeps);
+        let space = Arc::new(Space { document, duration: scenario.duration.0, survey, choices, sought });
         let without_faults =
             Part::new(space.clone(), Task::Judge(Vec::new()), Work { runs: 1, steps: STEPS_MAX });
         Ok(Self {
             scope: SearchScope { kinds, lengths, last_start, faults, has_store },
-            plan: Plan::new(space.clone(), faults, last_start),
+            plan: Plan::new(space.clone(), faults, sweeps),
             space,
             parts: vec![without_faults],
             budget: Work { runs: budget, steps: STEPS_MAX },
@@ -193,7 +219,6 @@ impl CounterexampleSearch {
             repeats_write: false,
             repeat: None,
             other_violations: 0,
-            does_no_work: false,
             covered: Coverage::default(),
             judged: 0,
             unjudged: Vec::new(),
@@ -259,16 +284,27 @@ impl CounterexampleSearch {
         let loses_only_grant =
             scenario.is_some_and(|scenario| !Trial::new(&scenario).settle().assessment.is_unsafe);
         let reduced = |document: &Document| {
-            let fault = document.scenario().ok()?.fault.into_iter().find(Fault::enabled)?;
-            let At::Instant(at) = fault.at() else { return None };
-            Some((NewFault { length: fault.span().map(Span::from), ..search.first_fault.clone()? }, at.0))
+            let mut parts = document.scenario().ok()?.fault;
+            parts.retain(Fault::enabled);
+            let (mut fault, first) = (search.first_fault.clone()?, parts.first()?);
+            let At::Instant(at) = first.at() else { return None };
+            if let Fault::Delay(delay) = first {
+                fault = fault.resized(delay.extra.0);
+            }
+            if fault.form != Form::Split && fault.on.len() > 1 {
+                fault.on = parts
+                    .iter()
+                    .filter_map(|part| document.get(&Path::fault(part.id(), FaultKey::ON)))
+                    .collect();
+            }
+            Some((NewFault { length: first.span().map(Span::from), ..fault }, at.0))
         };
         SingleFault {
             fault: flaw.as_ref().and_then(reduced),
             flaw,
             loses_only_grant,
             repeat: search.repeat.clone(),
-            is_cut_short: !has_flaw && result.covered.untried_faults > 0,
+            covered: search.swept(),
             work: Work { runs: search.spent.runs, steps: search.spent.steps },
         }
     }
@@ -287,7 +323,8 @@ impl CounterexampleSearch {
             instruction: shown.and_then(|(document, scenario)| instruction(document, &simulate(&scenario))),
             has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
             repeats_write: search.repeats_write,
-            gets_work_done: !search.does_no_work,
+            gets_work_done: search.space.survey.gets_work_done,
+            covered: search.swept(),
             limits: self
                 .space
                 .document
@@ -301,8 +338,13 @@ impl CounterexampleSearch {
     /// Returns the result, and the search with the results of its current round.
     fn collected(mut self) -> (SearchResult, Self) {
         self.collect();
-        let (single_faults, starts) = self.plan.examined_singles();
-        let untried_faults = self.space.choices.len() - single_faults;
+        let (mut single_faults, mut untried_faults, mut proven) = (0, 0, 0.0);
+        for sweep in self.plan.sweeps() {
+            let (tried, untried) = sweep.record.tried_and_untried();
+            (single_faults, untried_faults) = (single_faults + tried, untried_faults + untried);
+            proven += sweep.proven_starts();
+        }
+        let starts = proven / single_faults.max(1) as f64;
         let found = self.found().and_then(Shrinking::result);
         let is_concurrent = |found: &Counterexample| {
             let run = found.document.scenario().map(|scenario| Trial::new(&scenario).judge());
@@ -310,7 +352,7 @@ impl CounterexampleSearch {
         };
         let result = SearchResult {
             concurrent: found.clone().filter(is_concurrent),
-            judged: if self.does_no_work && found.is_none() { 0 } else { self.judged },
+            judged: if !self.space.survey.gets_work_done && found.is_none() { 0 } else { self.judged },
             found,
             runs: self.spent.runs,
             covered: Coverage { single_faults, starts, untried_faults, ..self.covered },
@@ -320,6 +362,12 @@ impl CounterexampleSearch {
             end: self.end.unwrap_or(SearchEnd::Interrupted),
         };
         (result, self)
+    }
+
+    /// Returns what the sweeps have covered. Call it between two rounds.
+    fn swept(&self) -> Covered {
+        let records: Vec<&Record> = self.plan.sweeps().map(|sweep| &sweep.record).collect();
+        Record::covered_by(&records, &self.space.survey.scenario)
     }
 
     /// Returns the faults with the greatest violation.
@@ -355,22 +403,12 @@ impl CounterexampleSearch {
 
     /// Takes the results of the current round.
     fn collect(&mut self) {
-        for Part { task, spent, tried, does_no_work, .. } in std::mem::take(&mut self.parts) {
-            self.does_no_work |= does_no_work;
+        for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
             self.spent = self.spent.plus(spent);
             match task {
                 Task::Judge(_) => {}
                 Task::Events(faults, events) => self.plan.add_faults(&faults, events),
-                Task::Single(single) => self.plan.take_back(single),
-                Task::Probe(probing) => {
-                    self.repeats_write |= probing.found.repeat.is_some();
-                    self.repeat = self.repeat.take().or(probing.found.repeat);
-                    if let Some(Flaw { fault, document, id, violation }) = probing.found.flaw {
-                        self.first_fault = Some(fault);
-                        self.to_reduce =
-                            Some(Shrinking::new(violation, self.space.sought, document, vec![id]));
-                    }
-                }
+                Task::Sweep(index, sweep) => self.plan.take_back(index, *sweep),
                 Task::Shrink(found) => self.reduced = Some(*found),
             }
             for run in tried {
@@ -380,7 +418,7 @@ impl CounterexampleSearch {
                     self.plan.consider(run.faults, &run.verdict);
                     continue;
                 };
-                let fault = run.faults.first().map(|(choice, _)| self.space.choices[*choice].fault.clone());
+                let fault = run.faults.first().map(|(fault, _)| fault.clone());
                 if violation == Violation::RepeatedWrite {
                     self.repeats_write = true;
                     self.repeat = self.repeat.take().or_else(|| fault.clone());
@@ -427,12 +465,14 @@ impl CounterexampleSearch {
     /// Returns faults in words, if there are any.
     fn describe(&self, faults: &[Placed]) -> Option<String> {
         let (topology, _) = topology::plan(&self.space.with_faults(faults).ok()?.0.scenario().ok()?);
-        let named = topology.faults.iter().zip(faults);
-        let texts: Vec<String> = named
-            .map(|(fault, (_, start))| {
+        let texts: Vec<String> = topology
+            .faults
+            .iter()
+            .map(|fault| {
+                let start = fault.at.unwrap_or_default().since(SimTime::ZERO);
                 let lasts =
                     fault.span.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
-                format!("{} at {}{lasts}", fault.noun(), exact_time(*start))
+                format!("{} at {}{lasts}", fault.noun(), exact_time(start))
             })
             .collect();
         (!texts.is_empty()).then(|| join_words(&texts, "and"))

@@ -6,6 +6,7 @@ use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
 
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::outcome::{Failure, Outcome};
 
 /// A [`SearchResult`] with its meaning for the workers' program.
@@ -23,6 +24,8 @@ pub struct SearchAnswer {
     pub gets_work_done: bool,
     /// Sentences about what the search has not tried, and what the model leaves out.
     pub(crate) limits: Option<String>,
+    /// The single faults.
+    pub(crate) covered: Covered,
 }
 
 /// Result of a search for counterexamples.
@@ -34,7 +37,7 @@ pub struct SearchResult {
     pub covered: Coverage,
     /// The same as `found`, if two workers work at once in its run and no common store judges that.
     pub concurrent: Option<Counterexample>,
-    /// Number of runs that settled or did harm. Runs that probe, plan or reduce faults do not count. 0 if nothing was
+    /// Number of runs that settled or did harm. Runs that plan or reduce faults do not count. 0 if nothing was
     /// found in a program that gets no work done.
     pub judged: u64,
     /// Numbers of runs that did neither, by reason.
@@ -82,7 +85,7 @@ impl SearchEnd {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SearchScope {
     pub kinds: Vec<FaultKind>,
-    /// Lengths of faults and sizes of clock jumps.
+    /// Longest lengths of faults, and sizes of clock jumps.
     pub lengths: Vec<Span>,
     pub last_start: Span,
     /// Maximum number of faults in one run.
@@ -106,9 +109,9 @@ pub struct Counterexample {
 /// Faults that a search has examined, and events that its simulations reached.
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
 pub struct Coverage {
-    /// Number of single faults that were tried: each has a kind, a target and a length.
+    /// Number of single faults that were tried: each has a kind and a target.
     pub single_faults: usize,
-    /// Share of their starts whose outcome is known, from 0 to 1.
+    /// Share of their starts whose outcome with the longest length is known, from 0 to 1.
     pub starts: f64,
     /// Number of simulations with several faults.
     pub combinations: u64,

@@ -102,16 +102,19 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
         accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
     }
     for id in found.faults.clone() {
-        let (length, start) = (Path::fault(&id, FaultKey::FOR), Path::fault(&id, FaultKey::AT));
-        if let Some(known) = value(&found.document, &length) {
+        for key in [FaultKey::FOR, FaultKey::EXTRA] {
+            let size = Path::fault(&id, key);
+            let Some(known) = value(&found.document, &size) else { continue };
             let is_crash = found.document.get(&Path::fault(&id, FaultKey::KIND)).as_deref()
                 == Some(FaultKind::Crash.name());
             let floor = if is_crash { steps(RESTART).min(known) } else { 1 };
-            let least = shortest(runner, goal, sought, &found.document, &length, (floor, known))?;
-            found.document = skip_invalid(with_step(&found.document, &length, least))
-                .unwrap_or_else(|| found.document.clone());
-            accept(runner, found, skip_invalid(with_step(&found.document, &length, rounded_up(least))))?;
+            let least = shortest(runner, goal, sought, &found.document, &size, (floor, known))?;
+            // The known size can lie between two steps, so even the least one needs a run.
+            for shorter in [least, rounded_up(least)] {
+                accept(runner, found, skip_invalid(with_step(&found.document, &size, shorter)))?;
+            }
         }
+        let start = Path::fault(&id, FaultKey::AT);
         if let Some(at) = value(&found.document, &start)
             && let Some(same) = runner.sample(&|| Some(found.document.clone()), &start, at, (0, u64::MAX))?
         {

@@ -10,6 +10,7 @@ use scenario::{Judged, Run, Trial};
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::labels::{name, phrase};
+use super::own_fault::fails_at_another_start;
 use super::purpose::removes_cause;
 use super::variations::harm;
 use super::{Failure, Fix, Purpose, tuned};
@@ -291,14 +292,22 @@ impl Attempt<'_> {
             let other = runner.settled(&|| scenario_with(&self.fixed(&goal.document, duration)?, start))?;
             failing += usize::from(other.map_or(!runner.is_spent(), |other| failure.occurs_in(&other)));
         }
-        let is_luck = removes
+        // Another duration also moves the renewals, so the starts that have failed before do not stand for all.
+        let mut depends_on_start = false;
+        if removes && duration.is_some() && candidate.can_be_luck(goal) {
+            let limit = runner.lift_limit();
+            depends_on_start = failing > 0
+                || fails_at_another_start(runner, goal, &|| self.fixed(&goal.document, duration))?;
+            runner.limit = limit;
+        }
+        let overlaps = removes
             && failure == Failure::Damage
             && after.verdict.concurrent_work > Span::ZERO
             && candidate.kinds[0].role() != Role::Correction
             && repaired().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
         let without_faults = calm.losses > 0 || Failure::of(calm.assessment).is_some();
         let fails = Fails { at_other_starts: failing, without_faults };
-        Ok(Some(Helpful { duration, after, written, removes, is_luck, fails }))
+        Ok(Some(Helpful { duration, after, written, removes, is_luck: overlaps || depends_on_start, fails }))
     }
 
     /// Returns true if a duration helps only because the programs end: with longer loops, the run fails again. A job that is

@@ -9,6 +9,7 @@ use super::goal::{Goal, Subject};
 use super::own_fault::Repaired;
 use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{remedied, scenario_with};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
@@ -67,10 +68,6 @@ pub(super) struct Remedied {
 pub(super) struct Searched {
     column: FixColumn,
     cell: FixCell,
-    /// A run of this search in which the holder applies its own write twice.
-    repeat: Option<FixCell>,
-    /// The same fault without the fix, if the cell fails and that run does too.
-    unchanged: Option<FixCell>,
     runs: u64,
 }
 
@@ -104,12 +101,8 @@ impl Remedied {
         fix: Option<&Fix>,
         column: FixColumn,
     ) -> Step<Searched> {
-        let mut repeat = None;
-        let mut of_shown = |shown: Option<Shown>| {
-            let Some(shown) = shown else { return FixCell::untried(Failure::Damage) };
-            repeat = shown.repeat.as_deref().map(repeated_write);
-            FixCell::of_shown(shown)
-        };
+        let of_shown =
+            |shown: Option<Shown>| shown.map_or(FixCell::untried(Failure::Damage), FixCell::of_shown);
         let mut cell = match column {
             FixColumn::ThisRun => this_run(runner, goal, fix)?,
             FixColumn::OwnFault => self.own_fault(runner, goal, fix)?,
@@ -121,22 +114,7 @@ impl Remedied {
             }
         };
         cell.end_with_work(runner, subject, fix.map_or(&[], |fix| &fix.changes))?;
-        let mut unchanged = None;
-        if let Some(run) = &cell.failed
-            && fix.is_some()
-            // The changes that add a worker would also add the fix.
-            && !self.has_added_rival()
-            && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
-        {
-            // A sample can miss for the scenario as it is what it has found for a fix. That must not pass for a new failure.
-            runner.lift_limit();
-            let judged = runner.settled(&|| remedied(&subject.document, &run.changes)?.scenario().ok())?;
-            unchanged = judged.map(|judged| {
-                FixCell::of_run(run.failure, run.condition.clone(), run.changes.clone(), judged)
-            });
-        }
-        let unchanged = unchanged.filter(|cell| cell.result == CellResult::Fails);
-        Ok(Searched { column, cell, repeat, unchanged, runs: runner.spent.runs })
+        Ok(Searched { column, cell, runs: runner.spent.runs })
     }
 
     fn own_fault(&self, runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
@@ -151,14 +129,6 @@ impl Remedied {
             _ => Ok(FixCell::untried(goal.run.failure)),
         }
     }
-}
-
-fn repeated_write(shown: &Shown) -> FixCell {
-    let mut cell = FixCell::of_shown(Shown { pause_of_worker: None, ..shown.clone() });
-    if let Some(run) = &mut cell.failed {
-        run.origin = Origin::RepeatedWrite;
-    }
-    cell
 }
 
 /// Returns the cell for the run that went wrong. It needs a simulation only if the fix was made for another run.
@@ -218,25 +188,17 @@ impl Cells {
             }
             others.push(own.clone());
         }
-        if column == FixColumn::OwnRetry {
-            let repeat = self.searched.iter().rev().find_map(|searched| searched.repeat.clone());
-            cell = repeat.unwrap_or(cell);
+        if let Some(fix) = fix.filter(|_| column == FixColumn::Fault(LockFault::ServerFailure)) {
+            let blocked = fix.still_breaks.iter().filter(|run| run.origin == Origin::New);
+            others.extend(blocked.cloned().map(FixCell::of_failed));
         }
-        match fix {
-            Some(fix) if column == FixColumn::Fault(LockFault::ServerFailure) => {
-                let blocked = fix.still_breaks.iter().filter(|run| run.origin == Origin::New);
-                others.extend(blocked.cloned().map(FixCell::of_failed));
-            }
-            Some(_) => {}
-            None => {
-                let searched =
-                    all.iter().flat_map(|row| &row.searched).filter(|searched| searched.column == column);
-                others.extend(searched.filter_map(|searched| searched.unchanged.clone()));
-            }
-        }
+        let covered = Covered::together(
+            self.get(column).into_iter().chain(&others).filter_map(|cell| cell.covered.as_ref()),
+        );
         let mut cell = others
             .into_iter()
             .fold(cell, |worst, other| if other.result > worst.result { other } else { worst });
+        cell.covered = covered;
         // The first row's own fault is not varied, and a fix that makes those runs worse is not listed.
         if fix.is_some() && column != FixColumn::OwnFault {
             let before = all.first()?.cell(column, columns, None, all)?;
@@ -271,11 +233,8 @@ impl Cells {
             } else if cell.result == CellResult::Holds {
                 fix.claims.extend(cell.claims.iter().cloned());
             }
-            if let Some(reach) = cell.reach
-                && reach.is_proven
-                && cell.failure == Failure::Damage
-            {
-                fix.limit = Some(reach.length);
+            if cell.failure == Failure::Damage {
+                fix.limit = fix.limit.or(cell.reach);
             }
         }
         for run in kept {

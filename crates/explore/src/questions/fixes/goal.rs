@@ -161,11 +161,10 @@ pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Optio
 
 /// Returns the goal for a run with other faults than the document's.
 pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposure) -> Step<Option<Goal>> {
-    let Exposure { condition, changes, range } = exposure.clone();
+    let Exposure { condition, changes, has_fault, .. } = exposure.clone();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let Some(judged) = runner.settle(&|| document.scenario().ok())? else { return Ok(None) };
     let run = FailedRun::example(Failure::Damage, condition, changes, judged, Origin::Remains);
-    let has_fault = range.is_some();
     Ok(Some(Goal {
         run,
         document,

@@ -2,12 +2,11 @@
 
 use document::model::{Fault, Step, Worker};
 use document::remedies::{Remedy, RemedyKind};
-use document::text::{capitalised, join_words, length, rounded_length};
+use document::text::{capitalised, exact_time, join_words, length, rounded_length};
 use kernel::Span;
 use scenario::Judged;
 
 use super::goal::Subject;
-use super::own_fault::Size;
 use crate::kit::catalogue::Role;
 use crate::kit::labels::faults::{self, IDEMPOTENT, noun};
 use crate::kit::new_fault::NewFault;
@@ -31,18 +30,22 @@ pub(super) fn lasts(fault: &Fault, failing: Span, is_least: bool) -> String {
     }
 }
 
-/// Returns a clause about faults of another size.
-pub(super) fn resized(faults: &[&Fault], size: Size) -> String {
+/// Returns a clause about faults that are larger than in the scenario, or else smaller.
+pub(super) fn resized(faults: &[&Fault], is_larger: bool) -> String {
     let are_lengths = faults.iter().all(|fault| !matches!(fault, Fault::ClockJump(_) | Fault::Delay(_)));
-    let is_less = matches!(size, Size::Percent(..100));
-    let word = match (are_lengths, is_less) {
-        (true, false) => "longer",
-        (true, true) => "shorter",
-        (false, false) => "larger",
-        (false, true) => "smaller",
+    let word = match (are_lengths, is_larger) {
+        (true, true) => "longer",
+        (true, false) => "shorter",
+        (false, true) => "larger",
+        (false, false) => "smaller",
     };
     let nouns: Vec<String> = faults.iter().map(|fault| noun(fault)).collect();
     format!("{} {} {word}", join_words(&nouns, "and"), if nouns.len() == 1 { "is" } else { "are" })
+}
+
+/// Returns a clause about a fault with another start.
+pub(super) fn starts_at(fault: &Fault, at: Span) -> String {
+    format!("{} starts at {}", noun(fault), exact_time(at))
 }
 
 /// Joins one text of each remedy: "a fence, and a counter".
@@ -81,7 +84,8 @@ pub(super) fn left_out(
             let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));
             out.push(format!("If {clause}{size}, the lock service loses a grant."));
         }
-        out.extend(search.is_cut_short.then(|| NOT_ALL_TRIED.to_owned()));
+        out.push(search.covered.text());
+        out.extend((!search.covered.is_complete).then(|| NOT_ALL_TRIED.to_owned()));
         out.extend(faults::not_tried(scenario));
     }
     if run.longest_idle > Span::from_secs(1) && scenario.fault.iter().any(Fault::enabled) {

@@ -82,7 +82,7 @@ pub struct Fixes {
     pub is_over: bool,
     /// Name of a store that checks nothing.
     pub unchecked: Option<String>,
-    /// True if the budget did not suffice for all remedies.
+    /// True if the budget did not suffice for all remedies, or for all faults of a scenario without a failure.
     pub is_cut_short: bool,
     /// Number of simulation steps.
     pub steps: u64,
@@ -146,7 +146,11 @@ pub struct Fix {
 impl Fixes {
     /// If the document's own faults cause no failure, returns the verdict's [warning](Safety::warning) of another one.
     pub fn warning(&self, document: &Document) -> Option<Safety> {
-        if self.needs_no_fix() || self.has_added_fault() { Safety::warning(document) } else { None }
+        if (self.found_no_failure() && !self.is_open_ended) || self.has_added_fault() {
+            Safety::warning(document)
+        } else {
+            None
+        }
     }
 
     /// Returns true if one of the failures needs other faults than those of the document.
@@ -161,16 +165,17 @@ impl Fixes {
             let removes =
                 Claim::new(Scope::of(Varied::Nothing), Statement::Never(run.failure), Basis::Example);
             claims.extend(fix.removes.then(|| removes.about(&fix.changes).about(&run.changes)));
-            let limits = fix.still_breaks.iter().map(|run| &run.claim);
+            let limits =
+                fix.still_breaks.iter().filter(|run| !run.replaces_own_value()).map(|run| &run.claim);
             claims.extend(fix.claims.iter().chain(limits).map(|claim| claim.clone().about(&fix.changes)));
         }
         claims
     }
 
-    /// Returns true if the search is over, all of its runs settled without a failure, and the scenario does not stand for
+    /// Returns true if the search is over, has covered each fault without a failure, and the scenario does not stand for
     /// an incident that can be worse.
     pub fn needs_no_fix(&self) -> bool {
-        self.found_no_failure() && !self.is_open_ended
+        self.found_no_failure() && !self.is_open_ended && !self.is_cut_short
     }
 
     pub(crate) fn found_no_failure(&self) -> bool {
@@ -323,6 +328,11 @@ impl FailedRun {
     ) -> Self {
         let claim = Claim::example(failure, changes.clone());
         Self { failure, condition, changes, judged, tolerated: None, origin, claim }
+    }
+
+    /// Returns true if a worker's late write replaces its newer one. No assessment counts that, so no claim can state it.
+    pub(crate) fn replaces_own_value(&self) -> bool {
+        self.origin == Origin::RepeatedWrite && !self.judged.assessment.is_unsafe
     }
 
     const fn varies_own_fault(&self) -> bool {

@@ -6,9 +6,9 @@ use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
 use super::goal::Subject;
-use super::own_fault::Reach;
 use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::shown_run::{end_of_work, lasting_until};
 use crate::questions::locks::{LockFault, Shown};
@@ -45,7 +45,8 @@ pub enum FixColumn {
     OwnFault,
     /// The effect of a fault on the data, as in a [`LockTable`](crate::LockTable).
     Fault(LockFault),
-    /// A holder gets no answer from a store in time, and sends its write again. The other faults exclude that.
+    /// A holder gets no answer from a store in time, and sends its write again, or its late write replaces its newer one. The
+    /// other columns leave that out.
     OwnRetry,
 }
 
@@ -96,7 +97,10 @@ pub struct FixCell {
     /// The entry for [`Fix::still_breaks`](super::Fix::still_breaks).
     pub(super) failed: Option<FailedRun>,
     pub(super) claims: Vec<Claim>,
-    pub(super) reach: Option<Reach>,
+    /// The longest round length of the scenario's own fault with which no start fails.
+    pub(super) reach: Option<Span>,
+    /// `None` for a cell that is a single run.
+    pub(crate) covered: Option<Covered>,
 }
 
 impl FixCell {
@@ -127,7 +131,12 @@ impl FixCell {
             failed: None,
             claims: Vec::new(),
             reach: None,
+            covered: None,
         }
+    }
+
+    pub(crate) fn replaces_own_value(&self) -> bool {
+        self.failed.as_ref().is_some_and(FailedRun::replaces_own_value)
     }
 
     pub(super) fn of_failed(run: FailedRun) -> Self {
@@ -159,7 +168,18 @@ impl FixCell {
     }
 
     pub(super) fn of_shown(shown: Shown) -> Self {
+        if shown.is_own_retry {
+            let run = FailedRun::example(
+                Failure::Damage,
+                shown.condition,
+                shown.changes,
+                shown.judged,
+                Origin::RepeatedWrite,
+            );
+            return Self { covered: Some(shown.covered), ..Self::of_failed(run) };
+        }
         let mut cell = Self::of_run(Failure::Damage, shown.condition, shown.changes, shown.judged);
+        cell.covered = Some(shown.covered);
         if let Some(run) = &mut cell.failed {
             if shown.pause_of_worker.is_some() {
                 let scope = Scope::of(Varied::Added(AddedFault::Pause));

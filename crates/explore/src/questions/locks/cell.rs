@@ -5,15 +5,18 @@ use document::limits::DELAY_MAX;
 use kernel::Span;
 use scenario::{Availability, Data};
 
-use super::found::{Found, Harm, Sample};
+use super::found::{Found, Sample};
 use super::{LockFault, LockRow, Token};
-use crate::kit::catalogue::{Lengths, RESTART};
+use crate::kit::catalogue::RESTART;
 use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
+use crate::kit::cover::Steps;
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults;
 use crate::kit::outcome::Failure;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::changed;
+use crate::kit::violation::Harm;
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]
@@ -43,8 +46,8 @@ pub struct Cell {
     found: Found,
     /// The faults that every row has in this column, at their full size.
     tried: Vec<(AddedFault, Span)>,
-    /// Length of the partitions that divide the servers, if the cell has such.
-    split: Option<Span>,
+    /// The claims that hold if no run has damage.
+    never_damaged: Vec<Claim>,
 }
 
 /// Returns the document of a run. It lasts until the end of the sample.
@@ -59,20 +62,55 @@ pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
     Some(document)
 }
 
-fn split_length(row: &LockRow) -> Option<Span> {
-    let lock = row.document.scenario().ok()?.lock;
-    (lock.nodes().len() > 1).then(|| Lengths::with_failover(row.fault, &lock))
+/// Returns the size of a column's fault for which a cell has the idle time.
+pub(super) fn usual_size(row: &LockRow, fault: LockFault) -> Span {
+    fault.added().first().map_or(row.fault, |added| size_of(row, *added))
+}
+
+fn size_of(row: &LockRow, fault: AddedFault) -> Span {
+    match fault {
+        AddedFault::Restart => RESTART,
+        AddedFault::DelayedWrite => row.fault.min(DELAY_MAX),
+        _ => row.fault,
+    }
+}
+
+/// Returns the claims of a cell without damage about the document of its row.
+pub(super) fn never_damaged(row: &LockRow, fault: LockFault, starts: Steps, runs: u64) -> Vec<Claim> {
+    let servers = row.document.scenario().map_or(0, |scenario| scenario.lock.nodes().len());
+    let claim = |added: &AddedFault| {
+        let most = if *added == AddedFault::Restart { row.fault } else { size_of(row, *added) };
+        let least = if *added == AddedFault::ClockJump { most } else { span(1) };
+        let starts = if *added == AddedFault::Split { (0, starts.1) } else { starts };
+        let claim = Claim::new(
+            scope(*added, (least, most), starts),
+            Statement::Never(Failure::Damage),
+            Basis::Sampled(runs),
+        );
+        Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
+    };
+    let hits_servers = |added: &&AddedFault| {
+        matches!(added, AddedFault::Partition | AddedFault::Failover | AddedFault::Restart)
+    };
+    let split = (fault == LockFault::Partition && servers > 1).then_some(&AddedFault::Split);
+    fault.added().iter().filter(|added| servers > 0 || !hits_servers(added)).chain(split).map(claim).collect()
+}
+
+fn scope(fault: AddedFault, (least, most): (Span, Span), (first, last): Steps) -> Scope {
+    let has_size = !matches!(fault, AddedFault::Crash | AddedFault::Stop);
+    let sizes = has_size.then_some((Extent::Time(least), Extent::Time(most)));
+    Scope {
+        sizes,
+        starts: Some((span(first), span(last))),
+        keeps_workers: true,
+        ..Scope::of(Varied::Added(fault))
+    }
 }
 
 impl Cell {
     pub(super) fn new(row: &LockRow, fault: LockFault, found: Found) -> Option<Self> {
         let Found { worst, idlest, .. } = &found;
         let idle = idlest.badness.idle;
-        let size = |fault: AddedFault| match fault {
-            AddedFault::Restart => RESTART,
-            AddedFault::DelayedWrite => row.fault.min(DELAY_MAX),
-            _ => row.fault,
-        };
         let tried = if idlest.fault.on.is_empty() { &[] } else { fault.added() };
         Some(Self {
             fault,
@@ -87,8 +125,8 @@ impl Cell {
             runs: found.runs,
             lacks_token: row.token == Token::Missing,
             waits_for_server: fault == LockFault::ServerFailure && row.has_one_server(),
-            tried: tried.iter().map(|fault| (*fault, size(*fault))).collect(),
-            split: if fault == LockFault::Partition { split_length(row) } else { None },
+            tried: tried.iter().map(|fault| (*fault, size_of(row, *fault))).collect(),
+            never_damaged: never_damaged(row, fault, found.starts, found.runs),
             found,
         })
     }
@@ -148,42 +186,24 @@ impl Cell {
                 claims.push(Claim { witness: Some(witness(&self.run)), ..example });
             }
         }
-        let sampled = |scope, statement| Claim {
-            left_out: vec![LeftOut::RepeatedWrites],
-            ..Claim::new(scope, statement, Basis::Sampled(self.runs))
-        };
-        for (fault, size) in self.tried.iter().copied() {
-            if self.is_intact() {
-                let is_any_size = matches!(fault, AddedFault::Pause | AddedFault::DelayedWrite);
-                let least = if is_any_size { span(1) } else { size };
-                claims.push(sampled(self.scope(fault, least, size), Statement::Never(Failure::Damage)));
-            }
-            if self.bounds_idle() {
-                let is_restart = self.found.idlest.fault.length == Some(RESTART);
-                let is_idlest = is_restart == (fault == AddedFault::Restart);
-                let witness = is_idlest.then(|| witness(self.idle_run.as_ref().unwrap_or(&self.run)));
-                claims.push(Claim {
-                    witness,
-                    ..sampled(self.scope(fault, size, size), Statement::IdleWithin(self.idle))
-                });
-            }
+        if self.is_intact() {
+            claims.extend(self.never_damaged.iter().cloned());
         }
-        if let Some(length) = self.split.filter(|_| self.is_intact()) {
-            let (_, last) = self.found.starts;
-            let scope = Scope {
-                starts: Some((Span::ZERO, span(last))),
-                ..self.scope(AddedFault::Split, length, length)
-            };
-            claims.push(sampled(scope, Statement::Never(Failure::Damage)));
+        for (fault, size) in self.tried.iter().copied().filter(|_| self.bounds_idle()) {
+            let is_restart = self.found.idlest.fault.length == Some(RESTART);
+            let is_idlest = is_restart == (fault == AddedFault::Restart);
+            let witness = is_idlest.then(|| witness(self.idle_run.as_ref().unwrap_or(&self.run)));
+            let scope = scope(fault, (size, size), self.found.starts);
+            claims.push(Claim {
+                witness,
+                ..Claim::new(scope, Statement::IdleWithin(self.idle), Basis::Sampled(self.runs))
+            });
         }
         claims
     }
 
-    fn scope(&self, fault: AddedFault, least: Span, most: Span) -> Scope {
-        let sizes = (fault != AddedFault::Crash).then_some((Extent::Time(least), Extent::Time(most)));
-        let (first, last) = self.found.starts;
-        let starts = Some((span(first), span(last)));
-        Scope { sizes, starts, keeps_workers: true, ..Scope::of(Varied::Added(fault)) }
+    pub(crate) const fn covered(&self) -> Option<&Covered> {
+        self.found.covered.as_ref()
     }
 
     /// Returns true if the work goes on after `idle` in every run.

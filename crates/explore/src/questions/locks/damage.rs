@@ -2,36 +2,31 @@
 
 use std::sync::Arc;
 
-use document::model::FaultKind;
+use document::model::{FaultKind, Store};
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Data, Judged};
 
-use super::search::{Column, Surveys, Wanted};
-use super::{Cell, LockFault, LockRow, LockTable};
-use crate::kit::added_fault::{HolderFault, without_repeats};
-use crate::kit::catalogue::Role;
-use crate::kit::claim::{Claim, Statement};
+use super::cell::never_damaged;
+use super::column::{Column, shorten, survey};
+use super::search::claimed_starts;
+use super::{LockFault, LockRow, LockTable};
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::claim::Claim;
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults;
-use crate::kit::new_fault::{Form, NewFault};
-use crate::kit::probe::Depth;
-use crate::kit::runner::{Runner, Step, Work};
-use crate::kit::survey::Hit;
-use crate::kit::timed_fault::steps;
+use crate::kit::new_fault::Form;
+use crate::kit::runner::{Runner, Step};
+use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
 use crate::kit::trial::changed;
-
-/// Steps of a run above which a cell gets only a few runs, and so cannot hold.
-const RUN_STEPS_MAX: u64 = 50_000;
-const FEW_RUNS: u64 = 2;
+use crate::kit::violation::{Harm, Sought};
 
 /// A document with its row in the table of locks.
 #[derive(Debug)]
 pub(crate) struct OwnLock {
     document: Document,
     row: LockRow,
-    surveys: Surveys,
-    /// Most work for a cell. If the runs are too long for a sample, a few still show the usual damage.
-    budget: Work,
+    survey: Arc<Survey>,
     /// The change that adds a second worker, if the row has one.
     rival: Vec<ValueChange>,
     checks_lease: bool,
@@ -41,9 +36,11 @@ pub(crate) struct OwnLock {
 #[derive(Clone, Debug)]
 pub(crate) struct Shown {
     pub(crate) judged: Judged,
-    /// The worst result of all runs. It is open if one of the column's own faults has not settled, or if the budget has run out.
+    /// The worst result of all runs. It is open if one of them has not settled, or if the budget has run out.
     pub(crate) data: Data,
     pub(crate) is_at_risk: bool,
+    /// True if a worker applies its own write twice in the run, or replaces its newer one.
+    pub(crate) is_own_retry: bool,
     /// The fault as a clause, without its size.
     pub(crate) condition: String,
     /// Changes of the document that give the run.
@@ -52,21 +49,15 @@ pub(crate) struct Shown {
     pub(crate) pause_of_worker: Option<Span>,
     /// Claims that no run has damage.
     pub(crate) claims: Vec<Claim>,
-    /// A run with such a fault in which a holder applies its own write twice.
-    pub(crate) repeat: Option<Arc<Self>>,
+    pub(crate) covered: Covered,
 }
 
 impl OwnLock {
-    /// Takes two simulations. Returns `None` if the document has no job, or if its lock is never granted.
+    /// Takes a few simulations. Returns `None` if the document has no job, or if its lock is never granted.
     pub(crate) fn of(document: &Document) -> Option<Self> {
         let LockTable { setup, mut rows } = LockTable::new(document, &[LockTable::OWN], None).ok()?;
         let row = rows.pop()?;
-        let (surveys, _) = Surveys::of(&row)?;
-        let budget = if surveys.settled_steps() > RUN_STEPS_MAX {
-            Work::runs(FEW_RUNS)
-        } else {
-            Work::steps(u64::MAX)
-        };
+        let survey = Arc::new(survey(&row)?.0);
         let mut rival = Vec::new();
         if row.has_added_rival {
             rival.push(ValueChange { path: "worker".to_owned(), value: row.document.get("worker")? });
@@ -74,8 +65,7 @@ impl OwnLock {
         Some(Self {
             document: changed(document, &rival)?,
             row,
-            surveys,
-            budget,
+            survey,
             rival,
             checks_lease: setup.checks_lease(),
         })
@@ -87,100 +77,80 @@ impl OwnLock {
 
     /// Searches a column of the table of locks until a run has damage.
     pub(crate) fn under(&self, runner: &mut Runner, fault: LockFault) -> Step<Option<Shown>> {
-        let mut column = Column::new(&self.row, &self.surveys, fault, Wanted::FirstDamage);
-        runner.within(self.budget, |runner| column.search(runner))?;
-        let Some((found, judged)) = column.found.zip(column.worst_run) else { return Ok(None) };
-        let worst = found.worst.clone();
-        let mut changes = self.rival.clone();
-        if !worst.repeats_writes {
-            changes.extend(without_repeats(&self.surveys.scenario));
-        }
-        changes.extend(worst.fault.changes(&self.document, worst.at));
-        let claims = Cell::new(&self.row, fault, found).map(|cell| cell.claims()).unwrap_or_default();
-        let claims = claims.into_iter().filter(|claim| matches!(claim.statement, Statement::Never(_)));
+        let Self { row, survey, .. } = self;
+        let column = Column::search(runner, row, survey, fault, Sought::Damage)?;
+        let Some(worst) = &column.worst else { return Ok(None) };
+        let is_unguarded =
+            worst.harm == Harm::LostGrant && survey.scenario.store.iter().any(Store::checks_nothing);
+        let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
         Ok(Some(Shown {
-            data: worst.badness.data,
-            is_at_risk: worst.badness.is_at_risk,
-            claims: claims.map(|claim| claim.about(&self.rival)).collect(),
-            repeat: column.repeat.map(|hit| Arc::new(self.of_hit(&hit))),
-            ..self.shown(&worst.fault, worst.role, changes, judged)
+            data: column.data(survey),
+            is_at_risk: worst.is_at_risk(&survey.scenario) || is_unguarded,
+            claims: claims.into_iter().map(|claim| claim.about(&self.rival)).collect(),
+            ..self.shown(worst, column.covered.clone())
         }))
     }
 
-    /// Keeps a store's answer from the holder until it sends its write again. Returns a run in which it applies that write
-    /// twice, or else the worst other one.
+    /// Keeps a store's answer from a worker until it sends its write again. Returns a run in which that does damage, or else
+    /// the worst other one.
     pub(crate) fn under_own_retry(&self, runner: &mut Runner) -> Step<Option<Shown>> {
-        /// Number of starts of each fault.
-        const STARTS: usize = 4;
-        let Some(survey) = self.surveys.as_it_is(&self.row) else { return Ok(None) };
-        let entries = runner.ask(&|| Some((Arc::new(survey.late_answers()), Work::default())))?;
-        let (mut worst, mut data) = (None::<Hit>, Data::Intact);
-        for entry in entries.iter().flat_map(|entries| entries.iter()) {
-            for at in entry.starts.all().take(STARTS) {
-                let scenario = || entry.fault.alone_in(&survey.calm, at)?.0.scenario().ok();
-                let Some(judged) = runner.settle(&scenario)? else { continue };
-                let hit = Hit::of(entry, at, judged);
-                if judged.assessment.is_unsafe && survey.is_repeated_write(runner, &hit)? {
-                    let shown = self.of_hit(&hit);
-                    return Ok(Some(Shown { repeat: Some(Arc::new(shown.clone())), ..shown }));
-                }
-                if judged.assessment.unsettled.is_some() {
-                    data = Data::Open;
-                }
-                if worst
-                    .as_ref()
-                    .is_none_or(|worst| judged.assessment.is_unsafe && !worst.judged.assessment.is_unsafe)
-                {
-                    worst = Some(hit);
-                }
-            }
+        let delays_answer = |entry: &Entry| {
+            matches!(
+                (entry.role, entry.fault.form),
+                (Role::Store, Form::Pause) | (_, Form::LateMessage("stores", _))
+            )
+        };
+        let survey = &self.survey;
+        let query = || {
+            let mut faults = survey.chosen(&delays_answer);
+            // A slow store is the usual cause.
+            kernel::order::by_key(&mut faults, |entry| entry.role != Role::Store);
+            Query::new(faults, Sought::OwnRetry, Budget::FIRST_ROUND)
+        };
+        let record = runner.sweep(survey, &query)?;
+        let Some(mut hit) = record.found.clone().or_else(|| record.worst.clone()) else { return Ok(None) };
+        // Only the sweep knows if a run replaces a newer value.
+        if record.found.is_none() || hit.only_repeats_write() {
+            shorten(runner, survey, &mut hit)?;
         }
-        if runner.is_spent() {
-            data = Data::Open;
-        }
-        Ok(worst.map(|hit| {
-            let shown = self.of_hit(&hit);
-            if hit.judged.assessment.is_unsafe {
-                shown
-            } else {
-                Shown { data: data.max(shown.data), ..shown }
-            }
+        let shown = self.shown(&hit, Record::covered_by(&[&record], &survey.scenario));
+        Ok(Some(match &record.found {
+            Some(_) => Shown { is_own_retry: true, ..shown },
+            None if record.has_found_none() || hit.judged.assessment.is_unsafe => shown,
+            None => Shown { data: Data::Open, ..shown },
         }))
     }
 
-    /// Returns false if a pause or a partition of a worker with this length does damage. Other kinds are not tried.
+    /// Returns true if no pause or partition of a worker does damage up to this length. Other kinds are not tried.
     pub(crate) fn survives(&self, runner: &mut Runner, kind: FaultKind, length: Span) -> Step<bool> {
-        let Some(survey) = self.surveys.as_it_is(&self.row) else { return Ok(true) };
-        let mut faults = HolderFault::ALL.to_vec();
-        faults.retain(|fault| fault.form().kind() == kind);
-        for probe in survey.ask_probes(runner, &faults)?.iter() {
-            if probe.run(runner, steps(length), Depth::QUICK)?.is_none_or(|probed| probed.failing.is_some()) {
-                return Ok(false);
-            }
-        }
-        Ok(true)
+        let is_chosen = |entry: &Entry| {
+            let form = entry.fault.form;
+            entry.role.is_worker()
+                && form.kind() == kind
+                && matches!(form, Form::Pause | Form::PauseBeforeSend | Form::CUT_OFF)
+        };
+        let faults =
+            || self.survey.chosen(&is_chosen).into_iter().map(|entry| entry.at_most(length)).collect();
+        let record = runner.sweep(&self.survey, &|| Query::new(faults(), Sought::Damage, Budget::LIMIT))?;
+        Ok(record.is_complete() && record.found.is_none())
     }
 
-    fn of_hit(&self, Hit { fault, role, at, judged }: &Hit) -> Shown {
-        let changes = [self.rival.clone(), fault.changes(&self.document, *at)].concat();
-        self.shown(fault, *role, changes, *judged)
-    }
-
-    fn shown(&self, fault: &NewFault, role: Role, changes: Vec<ValueChange>, judged: Judged) -> Shown {
-        let mut condition = faults::clause(fault, role);
+    fn shown(&self, Hit { fault, role, at, judged, .. }: &Hit, covered: Covered) -> Shown {
+        let mut condition = faults::clause(fault, *role);
         if fault.form == Form::PauseBeforeSend && self.checks_lease && judged.assessment.is_unsafe {
             condition += " between the check and the write";
         }
         let pauses_worker = role.is_worker() && matches!(fault.form, Form::Pause | Form::PauseBeforeSend);
         Shown {
-            judged,
+            judged: *judged,
             data: judged.assessment.data,
             is_at_risk: false,
+            is_own_retry: false,
             condition,
-            changes,
+            changes: [self.rival.clone(), self.survey.changes(&self.document, fault, *at)].concat(),
             pause_of_worker: if pauses_worker { fault.length } else { None },
             claims: Vec::new(),
-            repeat: None,
+            covered,
         }
     }
 }

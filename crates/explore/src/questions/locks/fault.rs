@@ -2,10 +2,10 @@
 
 use document::model::{Fault, FaultKind, Scenario};
 
-use crate::kit::catalogue::{Entry, Role};
+use crate::kit::catalogue::{Entry, KINDS, Role};
 use crate::kit::claim::AddedFault;
 use crate::kit::new_fault::Form;
-use crate::kit::survey::Survey;
+use crate::kit::sweep::Survey;
 
 /// A column of a [`LockTable`](crate::LockTable).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,6 +24,8 @@ pub enum LockFault {
     ServerFailure,
     /// A restart of all servers of the lock service at once.
     Restart,
+    /// SIGTERM for a worker, which then runs its shutdown steps.
+    Shutdown,
 }
 
 impl LockFault {
@@ -39,7 +41,11 @@ impl LockFault {
         Self::ServerFailure,
         Self::Restart,
         Self::Crash,
+        Self::Shutdown,
     ];
+
+    /// The kinds of fault in these columns.
+    pub const KINDS: &[FaultKind] = &KINDS;
 
     /// The columns for which [`LockFault::Failover`] stands.
     pub(crate) const OF_SERVERS: [Self; 2] = [Self::ServerFailure, Self::Restart];
@@ -55,6 +61,7 @@ impl LockFault {
             Self::DelayedWrite => "delayed-write",
             Self::ServerFailure => "server-failure",
             Self::Restart => "restart",
+            Self::Shutdown => "shutdown",
         }
     }
 
@@ -66,6 +73,7 @@ impl LockFault {
             Fault::Partition(_) => Some(Self::Partition),
             Fault::ClockJump(_) => Some(Self::ClockJump),
             Fault::Failover(_) => Some(Self::ServerFailure),
+            Fault::Terminate(_) => Some(Self::Shutdown),
             Fault::Crash(crash) if scenario.lock.nodes().contains(&crash.on) => Some(Self::ServerFailure),
             Fault::Crash(crash) if scenario.worker.iter().any(|worker| worker.name == crash.on) => {
                 Some(Self::Crash)
@@ -85,58 +93,67 @@ impl LockFault {
             Self::ServerFailure => &[AddedFault::Failover],
             Self::Restart => &[AddedFault::Restart],
             Self::Crash => &[AddedFault::Crash],
+            Self::Shutdown => &[AddedFault::Stop],
         }
     }
 
-    /// Returns the faults that every row has in this column. Of two equally bad runs, a cell shows the earlier fault.
-    pub(super) fn common(self, survey: &Survey, has_failover: bool) -> Vec<Entry> {
+    /// Returns the faults that every row has in this column, with their longest sizes.
+    pub(super) fn common(self, survey: &Survey) -> Vec<Entry> {
+        let lock = &survey.scenario.lock;
         let first_of =
-            |role| survey.entries.iter().find(|entry| entry.role == role).map(|entry| &entry.fault.on);
+            |role| survey.chosen(&|entry| entry.role == role).into_iter().next().map(|entry| entry.fault.on);
         let (rival, server) = (first_of(Role::Worker), first_of(Role::Server));
         let is_common = |Entry { fault, role, .. }: &Entry| match (self, role, fault.form) {
             (Self::Pause, Role::Holder, Form::Pause | Form::PauseBeforeSend)
             | (Self::DelayedWrite, Role::Holder, Form::Delay(..))
             | (Self::Partition, Role::Holder, Form::CUT_OFF)
-            | (Self::ClockJump, Role::Holder, Form::Jump(_))
-            | (Self::Restart, Role::Servers, Form::Crash) => true,
-            (Self::ClockJump, Role::Worker, Form::Jump(_)) => Some(&fault.on) == rival,
+            | (Self::Restart, Role::Servers, Form::Crash)
+            | (Self::Shutdown, Role::Holder, Form::SIGTERM) => true,
+            (Self::ClockJump, _, Form::Jump(_)) if fault.size() != Some(survey.lengths.long) => false,
+            (Self::ClockJump, Role::Holder, Form::Jump(_)) => true,
+            (Self::ClockJump, Role::Worker, Form::Jump(_)) => Some(&fault.on) == rival.as_ref(),
             (Self::ClockJump, Role::Servers, Form::Jump(_)) => server.is_some(),
-            (Self::ServerFailure, Role::Server, Form::Failover) => has_failover,
-            (Self::ServerFailure, Role::Server, Form::Crash) => !has_failover && Some(&fault.on) == server,
+            (Self::ServerFailure, Role::Server, Form::Failover) => lock.has_failover(),
+            (Self::ServerFailure, Role::Server, Form::Crash) => {
+                !lock.has_failover() && Some(&fault.on) == server.as_ref()
+            }
             (Self::Crash, Role::Holder, Form::Crash | Form::HostFailure) => fault.length.is_none(),
             // Without servers, this entry has no target, and its run is that without a fault.
             (Self::Partition | Self::ServerFailure, Role::Servers, Form::Crash) => server.is_none(),
             _ => false,
         };
-        let mut entries = survey.chosen(&|entry| entry.is_long && is_common(entry));
-        entries.reverse();
-        entries
+        survey.chosen(&is_common)
+    }
+
+    /// Returns the other faults of this column's kind. A preset gets only those that a lock must withstand in any system: a
+    /// single late write, and a fault of the holder together with a server.
+    pub(super) fn others(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
+        let common = self.common(survey);
+        let failover = common.iter().find(|entry| entry.fault.form == Form::Failover);
+        survey.chosen(&|entry| {
+            let is_leaders_crash =
+                entry.fault.form == Form::Crash && failover.is_some_and(|one| one.fault.on == entry.fault.on);
+            let is_common = is_leaders_crash || common.iter().any(|one| one.fault == entry.fault);
+            let is_of_preset = match (entry.role, entry.fault.form) {
+                (Role::Holder, Form::LateMessage(to, _)) => to == "stores",
+                (role, form) => form.is_joint() && role != Role::Worker,
+            };
+            self.includes(entry) && entry.target.is_some() && !is_common && (is_own_lock || is_of_preset)
+        })
     }
 
     /// Returns true for any fault of this column's kind, whatever its target and its length.
-    pub(super) fn includes(self, entry: &Entry) -> bool {
+    fn includes(self, entry: &Entry) -> bool {
         match (entry.fault.form.kind(), entry.role) {
             _ if entry.fault.form.counts_as(FaultKind::Pause) => self == Self::Pause,
             (FaultKind::Delay, _) => self == Self::DelayedWrite,
             (FaultKind::Partition, _) => self == Self::Partition,
             (FaultKind::ClockJump, _) => self == Self::ClockJump,
-            (FaultKind::Crash, Role::Servers) => false,
+            (FaultKind::Crash, Role::Servers) => self == Self::Restart,
             (FaultKind::Crash, Role::Server) => self == Self::ServerFailure,
             (FaultKind::Crash, _) => self == Self::Crash,
+            (FaultKind::Terminate, _) => self == Self::Shutdown,
             _ => false,
         }
     }
-}
-
-/// Returns a fault of the holder for each other worker that gets the lock within its starts, and so is a holder too.
-pub(super) fn of_further_holders(own: &Entry, survey: &Survey) -> Vec<Entry> {
-    if own.role != Role::Holder {
-        return Vec::new();
-    }
-    let (first, last) = own.starts.hold;
-    survey.chosen(&|other| {
-        let (acquired, _) = other.starts.hold;
-        let is_same_fault = (other.fault.form, other.fault.length) == (own.fault.form, own.fault.length);
-        other.role == Role::Worker && is_same_fault && first < acquired && acquired <= last
-    })
 }

@@ -1,46 +1,17 @@
 //! The runs that decide a cell, and their order from harmless to worst.
 
-use document::model::{Lock, Scenario, Store};
+use document::model::Scenario;
 use kernel::{STEP_MICROS, Span};
-use scenario::{Availability, Data, Judged};
+use scenario::{Availability, Data};
 use serde_json::{Value, json};
 
 use crate::kit::catalogue::Role;
 use crate::kit::cover::Steps;
+use crate::kit::labels::coverage::Covered;
 use crate::kit::new_fault::{Form, NewFault};
-use crate::kit::outcome::violates_safety;
+use crate::kit::sweep::Hit;
 use crate::kit::timed_fault::{span, steps};
-
-/// Reason for which a run is unsafe, the worst one last.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Harm {
-    None,
-    /// Every worker gets the lock at once. No run counts that as a lost grant, although it has the same effect.
-    NoLock,
-    LostGrant,
-    /// Two workers work at once, and no common store judges that.
-    Unjudged,
-    /// A stale write is accepted, but no effect occurs twice. Without a lock, the same write is not stale.
-    StaleWrite,
-    /// An effect occurs twice, or is lost.
-    Effects,
-}
-
-impl Harm {
-    const ALL: [Self; 6] =
-        [Self::None, Self::NoLock, Self::LostGrant, Self::Unjudged, Self::StaleWrite, Self::Effects];
-
-    fn of(run: &Judged, lock: &Lock) -> Self {
-        if !violates_safety(run) {
-            return if matches!(lock, Lock::None(_)) { Self::NoLock } else { Self::None };
-        }
-        if run.assessment.data != Data::Damaged {
-            return if run.assessment.is_unsafe { Self::Unjudged } else { Self::LostGrant };
-        }
-        let has_stale_write = run.verdict.corrupting + run.verdict.unlocked_accepted > 0;
-        if has_stale_write && run.verdict.duplicates == 0 { Self::StaleWrite } else { Self::Effects }
-    }
-}
+use crate::kit::violation::Harm;
 
 /// Longest time in which nobody works.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -61,29 +32,14 @@ pub(super) struct Badness {
 }
 
 impl Badness {
-    pub(super) fn of(run: &Judged, scenario: &Scenario) -> Self {
-        let overlaps = run.verdict.concurrent_work > Span::ZERO || run.verdict.stale_accepted > 0;
-        let is_unchecked = scenario.store.iter().any(Store::checks_nothing);
-        let is_open = run.assessment.unsettled.is_some() && !run.assessment.is_unsafe;
+    pub(super) fn of(hit: &Hit, scenario: &Scenario) -> Self {
+        let run = &hit.judged;
         Self {
-            harm: Harm::of(run, &scenario.lock),
-            data: if is_open { Data::Open } else { run.assessment.data },
-            is_at_risk: run.assessment.data == Data::Intact && overlaps && is_unchecked,
+            harm: hit.harm,
+            data: run.assessment.data,
+            is_at_risk: hit.is_at_risk(scenario),
             availability: run.assessment.availability,
             idle: Idle { is_endless: run.ends_idle, length: rounded_up(run.longest_idle) },
-        }
-    }
-
-    /// Returns the result for the data alone. A lost grant puts the data at risk if a store checks nothing.
-    pub(super) fn for_data(run: &Judged, scenario: &Scenario) -> Self {
-        let whole = Self::of(run, scenario);
-        let is_unguarded = whole.harm == Harm::LostGrant && scenario.store.iter().any(Store::checks_nothing);
-        Self {
-            harm: if run.assessment.is_unsafe { whole.harm } else { Harm::None },
-            data: whole.data,
-            is_at_risk: whole.is_at_risk || is_unguarded,
-            availability: Availability::Ok,
-            idle: Idle { is_endless: false, length: Span::ZERO },
         }
     }
 }
@@ -101,7 +57,7 @@ pub(super) struct Sample {
     pub(super) role: Role,
     /// Start of the fault.
     pub(super) at: Span,
-    /// True if a worker without an answer sends its write again.
+    /// True if a worker without an answer sends its write again. Only a state that an earlier release has saved can lack that.
     pub(super) repeats_writes: bool,
     /// True if the fault is not the one that every row has in this column.
     pub(super) is_other_fault: bool,
@@ -123,6 +79,8 @@ pub(super) struct Found {
     pub(super) runs: u64,
     /// Sentence about a fault after which a holder of the user's own lock applies its write twice.
     pub(super) repeated_write: Option<String>,
+    /// `None` in a state that an earlier release has saved.
+    pub(super) covered: Option<Covered>,
 }
 
 impl Found {
@@ -135,6 +93,7 @@ impl Found {
             availability: self.availability.max(later.availability),
             runs: self.runs + later.runs,
             repeated_write: self.repeated_write.or(later.repeated_write),
+            covered: Covered::together(self.covered.iter().chain(&later.covered)),
             ..self
         }
     }
@@ -150,6 +109,7 @@ impl Found {
             "last_start": self.starts.1,
             "runs": self.runs,
             "repeated_write": self.repeated_write,
+            "coverage": self.covered.as_ref().map(Covered::json),
         })
     }
 
@@ -162,6 +122,7 @@ impl Found {
             starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
             runs: number(&saved["runs"])?,
             repeated_write: saved["repeated_write"].as_str().map(str::to_owned),
+            covered: Covered::from_json(&saved["coverage"]),
         })
     }
 }
@@ -220,7 +181,7 @@ impl Sample {
 }
 
 /// Returns the forms that a table has, for a fault of this size.
-const fn forms(size: Span) -> [Form; 12] {
+const fn forms(size: Span) -> [Form; 15] {
     [
         Form::Pause,
         Form::PauseBeforeSend,
@@ -234,6 +195,9 @@ const fn forms(size: Span) -> [Form; 12] {
         Form::Jump(-size.display_micros()),
         Form::Split,
         Form::SharedHostSuspension,
+        Form::LateMessage("stores", size),
+        Form::LateMessage("lock", size),
+        Form::SIGTERM,
     ]
 }
 

@@ -2,6 +2,7 @@
 //! row is the document as it is.
 
 mod cell;
+mod column;
 mod damage;
 mod fault;
 mod found;
@@ -19,7 +20,6 @@ use kernel::Span;
 pub use self::cell::Cell;
 pub(crate) use self::damage::{OwnLock, Shown};
 pub use self::fault::LockFault;
-pub(crate) use self::found::Harm;
 pub(crate) use self::job::Adjustment;
 pub use self::report::LockReport;
 pub(crate) use self::report::Standing;

@@ -2,8 +2,9 @@
 
 use scenario::Data;
 
-use super::{Cell, Harm, LockFault, LockRow, LockTable, Token};
+use super::{Cell, LockFault, LockRow, LockTable, Token};
 use crate::kit::protection::{Protection, best_against};
+use crate::kit::violation::Harm;
 
 /// A table with the results of its searches.
 #[derive(Clone, Copy, Debug)]
@@ -28,8 +29,10 @@ pub(crate) struct Standing<'a> {
     pub(crate) unjudged: Vec<(&'a LockRow, Vec<LockFault>)>,
     /// Rows that are unsafe even without a fault.
     pub(crate) broken: Vec<&'a LockRow>,
-    /// Rows that cannot do the job, or that lack a result.
+    /// Rows that cannot do the job.
     pub(crate) unfit: Vec<&'a LockRow>,
+    /// Rows whose search was interrupted.
+    pub(crate) unfinished: Vec<&'a LockRow>,
 }
 
 impl Standing<'_> {
@@ -80,6 +83,8 @@ impl<'a> LockReport<'a> {
             let cells: Vec<&Cell> = cells.iter().flatten().collect();
             if cells.len() == self.faults.len() && row.token != Token::Missing {
                 fit.push((row, cells));
+            } else if row.token != Token::Missing && row.is_granted() {
+                standing.unfinished.push(row);
             } else {
                 standing.unfit.push(row);
             }

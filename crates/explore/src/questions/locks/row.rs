@@ -165,10 +165,12 @@ impl LockRow {
 
     /// Returns the document in which no worker repeats its own write, which no lock would prevent.
     pub(super) fn without_repeats(&self) -> Option<Document> {
-        if !self.is_own() {
-            return Some(self.document.clone());
-        }
         changed(&self.document, &without_repeats(&self.document.scenario().ok()?))
+    }
+
+    /// Returns false if no worker gets the lock even without a fault. Takes a few simulations.
+    pub(crate) fn is_granted(&self) -> bool {
+        self.problem.is_none() && super::column::survey(self).is_some()
     }
 
     pub(crate) const fn has_no_lock(&self) -> bool {

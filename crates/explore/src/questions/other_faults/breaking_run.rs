@@ -27,6 +27,8 @@ pub struct BreakingRun {
 pub(crate) enum Difference {
     /// This fault replaces all others.
     OnlyFault(Fault),
+    /// The same for one kind of fault that hits several servers at once.
+    AllServers(Vec<Fault>),
     /// This fault of the document has another start.
     Start(Fault, Span),
     NoFault,
@@ -38,6 +40,7 @@ impl BreakingRun {
     pub fn fault(&self) -> Option<&str> {
         match &self.difference {
             Difference::OnlyFault(fault) | Difference::Start(fault, _) => Some(fault.id()),
+            Difference::AllServers(faults) => faults.first().map(Fault::id),
             Difference::NoFault | Difference::Duration => None,
         }
     }
@@ -73,12 +76,14 @@ impl BreakingRun {
     fn with_one_fault_at_most(document: Document) -> Option<Self> {
         let scenario = document.scenario().ok()?;
         let is_unsafe = Trial::new(&scenario).judge().assessment.is_unsafe;
-        let fault = scenario.fault.into_iter().find(Fault::enabled);
-        Some(Self {
-            document,
-            difference: fault.map_or(Difference::NoFault, Difference::OnlyFault),
-            is_unsafe,
-        })
+        let mut faults = scenario.fault;
+        faults.retain(Fault::enabled);
+        let difference = match faults.as_slice() {
+            [] => Difference::NoFault,
+            [only] => Difference::OnlyFault(only.clone()),
+            _ => Difference::AllServers(faults),
+        };
+        Some(Self { document, difference, is_unsafe })
     }
 }
 

@@ -11,22 +11,23 @@ use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
-use crate::kit::new_fault::Form;
+use crate::kit::added_fault::HolderFault;
+use crate::kit::catalogue::{Entry, KINDS};
+use crate::kit::labels::coverage::Covered;
 use crate::kit::snapshots;
 use crate::kit::strip::StripSearch;
 use crate::kit::vary::Vary;
 use crate::kit::violation::{Sought, Violation};
-use crate::questions::counterexample::{Bounds, CounterexampleSearch};
+use crate::questions::counterexample::{CounterexampleSearch, SearchAnswer};
 use crate::questions::safety::{Safety, SafetySearch};
 
-/// Simulation steps of each stage.
+/// Simulation steps of the search for the shortest pause, and of that for other starts of the document's faults.
 const STAGE_STEPS: u64 = 50_000_000;
-/// Number of runs for each kind of single fault.
-const RUNS_PER_KIND: u64 = 300;
 
-pub(crate) const HOLDER_FAULTS: [FaultKind; 2] = [FaultKind::Pause, FaultKind::Partition];
-pub(crate) const SKEWS_AND_FAILOVERS: [FaultKind; 3] =
-    [FaultKind::ClockJump, FaultKind::ClockDrift, FaultKind::Failover];
+/// Returns the kinds of the single faults: those of the tables, and drifts.
+pub(crate) fn single_kinds() -> Vec<FaultKind> {
+    [KINDS.as_slice(), &[FaultKind::ClockDrift]].concat()
+}
 
 /// The stages in their order.
 #[derive(Clone, Debug)]
@@ -36,7 +37,7 @@ enum Stage {
     Holders(Box<SafetySearch>),
     /// The document's own run, continued until it has settled.
     LongerRun,
-    /// Single clock skews and failovers, and the faults that hit a worker together with a server.
+    /// All other single faults.
     Singles(Box<CounterexampleSearch>),
     /// Other starts of the document's faults, the next one last.
     Starts(Vec<(Fault, StripSearch)>),
@@ -44,7 +45,7 @@ enum Stage {
 }
 
 /// Coverage of a search for single faults that has found no violation.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Singles {
     pub(crate) judged: u64,
     pub(crate) unsettled: u64,
@@ -52,6 +53,8 @@ pub(crate) struct Singles {
     pub(crate) untried: u64,
     /// True if a fault makes a holder apply its own write twice, which is no flaw of the lock.
     pub(crate) repeats_write: bool,
+    /// `None` in a state that an earlier release has saved.
+    pub(crate) covered: Option<Covered>,
 }
 
 /// Search for a [`BreakingRun`], which can be interrupted at any time.
@@ -87,10 +90,11 @@ impl OtherFaultSearch {
 
     /// Returns the results that do not depend on the document's faults, as JSON.
     pub fn save(&self) -> Value {
-        let singles = self.singles.map(|Singles { judged, unsettled, untried, repeats_write }| {
-            [judged, unsettled, untried, u64::from(repeats_write)]
+        let singles = self.singles.as_ref().map(|singles| {
+            [singles.judged, singles.unsettled, singles.untried, u64::from(singles.repeats_write)]
         });
-        json!([self.safety.as_ref().map(Safety::save), singles])
+        let covered = self.singles.as_ref().and_then(|singles| singles.covered.as_ref());
+        json!([self.safety.as_ref().map(Safety::save), singles, covered.map(Covered::json)])
     }
 
     /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
@@ -103,6 +107,7 @@ impl OtherFaultSearch {
                 unsettled: number(1)?,
                 untried: number(2)?,
                 repeats_write: number(3) == Some(1),
+                covered: Covered::from_json(&saved[2]),
             })
         };
         Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }
@@ -142,23 +147,16 @@ impl OtherFaultSearch {
     /// Returns true if the search has tried each of its faults, and has judged runs without finding a violation.
     pub fn has_found_none(&self) -> bool {
         let is_warned = matches!(self.safety(), Safety::Exposed { .. } | Safety::Damaged);
-        let has_tried_all =
-            self.singles.is_some_and(|singles| singles.judged > singles.unsettled && singles.untried == 0);
+        let has_tried_all = self.singles.as_ref().is_some_and(|singles| {
+            let is_complete = singles.covered.as_ref().is_none_or(|covered| covered.is_complete);
+            is_complete && singles.judged > 0 && singles.unsettled == 0 && singles.untried == 0
+        });
         self.is_over() && self.found.is_none() && has_tried_all && !is_warned
     }
 
     /// Returns the document's faults whose start can vary.
     pub(crate) fn movable_faults(&self) -> impl DoubleEndedIterator<Item = &Fault> {
         self.scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)))
-    }
-
-    /// Returns the kinds of the single faults. They include those for which the first stage has no answer.
-    pub(crate) fn single_kinds(&self) -> Vec<FaultKind> {
-        let mut kinds =
-            if matches!(self.safety(), Safety::Protected(_)) { Vec::new() } else { HOLDER_FAULTS.to_vec() };
-        kinds.extend(SKEWS_AND_FAILOVERS);
-        kinds.retain(|kind| *kind != FaultKind::Failover || self.scenario.lock.has_failover());
-        kinds
     }
 
     /// Advances the current stage. Returns the next one if it is over.
@@ -184,12 +182,8 @@ impl OtherFaultSearch {
                 if !search.advance(1) {
                     return None;
                 }
-                let result = search.result();
-                let repeats_write =
-                    result.found.as_ref().is_some_and(|found| only_repeats_write(&found.document));
-                if let Some(found) = result.found
-                    && !repeats_write
-                {
+                let SearchAnswer { result, has_flaw, repeats_write, covered, .. } = search.answer();
+                if let Some(found) = result.found.filter(|_| has_flaw) {
                     self.found = BreakingRun::of_counterexample(found);
                 } else {
                     let unsettled = result.unjudged.iter().map(|(_, runs)| runs).sum();
@@ -198,6 +192,7 @@ impl OtherFaultSearch {
                         unsettled,
                         untried: result.covered.untried_faults as u64,
                         repeats_write,
+                        covered: Some(covered),
                     });
                 }
                 Some(self.starts_stage())
@@ -227,15 +222,18 @@ impl OtherFaultSearch {
         if self.singles.is_some() {
             return None;
         }
-        let kinds = self.single_kinds();
-        let budget = RUNS_PER_KIND * kinds.len() as u64;
-        let bounds =
-            Bounds { faults: 1, budget, kinds: [HOLDER_FAULTS.as_slice(), &SKEWS_AND_FAILOVERS].concat() };
-        // The first stage hits only workers.
-        let is_wanted = |form: Form| form.is_joint() || form.is_among(&kinds);
-        let search =
-            CounterexampleSearch::among(&self.document, bounds, Sought::AnyViolation, &is_wanted).ok()?;
-        Some(Stage::Singles(Box::new(search.with_budget(STAGE_STEPS))))
+        let is_protected = matches!(self.safety(), Safety::Protected(_));
+        let is_answered = |entry: &Entry| {
+            is_protected && entry.role.is_worker() && HolderFault::of(entry.fault.form).is_some()
+        };
+        let (kinds, is_wanted) = (single_kinds(), |entry: &Entry| !is_answered(entry));
+        let search = CounterexampleSearch::for_one_fault(
+            &self.document,
+            (&kinds, u64::MAX),
+            Sought::AnyViolation,
+            &is_wanted,
+        );
+        Some(Stage::Singles(Box::new(search.ok()?)))
     }
 
     fn starts_stage(&self) -> Stage {

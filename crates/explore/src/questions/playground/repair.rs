@@ -1,21 +1,14 @@
 //! Judges an attempt to repair the playground's system.
 
-use document::model::Scenario;
-use document::{Document, Dur, Problems};
-use kernel::{SimTime, Span};
+use document::{Document, Problems};
+use kernel::Span;
 use scenario::Trial;
 use scenario::facts::{Facts, WriteKind};
 
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
-use crate::kit::search::STEPS_MAX;
 use crate::kit::violation::Sought;
-use crate::questions::counterexample::{Bounds, CounterexampleSearch, SearchAnswer, SearchEnd};
-
-/// Maximum number of simulations of the search for a second charge.
-const RUNS_MAX: u64 = 2_000;
-/// Number of starts at which the holder crashes for good.
-const CRASHES: usize = 8;
+use crate::questions::counterexample::{Bounds, CounterexampleSearch, SearchAnswer};
 
 /// Result of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,7 +20,7 @@ pub enum AttemptOutcome {
     StopsAfterCrash(usize),
     /// A customer is charged twice.
     ChargedTwice,
-    /// The search has found nothing, but could judge none of its runs.
+    /// The search has found nothing, but could not judge its runs, or is not over.
     Unknown,
     Repaired,
 }
@@ -81,7 +74,6 @@ impl RepairSearch {
         }
         let scenario = calm.scenario()?;
         let (_, facts) = Trial::new(&scenario).settle_with_facts();
-        cover_writes(&mut calm, &scenario, &facts)?;
         let mut attempt = Attempt {
             outcome: AttemptOutcome::Unknown,
             document: calm.clone(),
@@ -96,15 +88,23 @@ impl RepairSearch {
             attempt.outcome = AttemptOutcome::Incomplete(customers_charged(&facts));
             return Ok(Self { attempt, search: None });
         }
-        let bounds = Bounds { faults: 1, budget: RUNS_MAX, ..Bounds::default() };
-        let search =
-            CounterexampleSearch::seeking(&calm, bounds, Sought::Duplicates)?.with_budget(STEPS_MAX / 4);
-        attempt.longest_pause = search.survey().lengths.longest;
+        let hits_one_process = |entry: &Entry| entry.role != Role::Servers;
+        let kinds = Bounds::default().kinds;
+        let search = CounterexampleSearch::for_one_fault(
+            &calm,
+            (&kinds, u64::MAX),
+            Sought::Duplicates,
+            &hits_one_process,
+        )?;
+        let survey = search.survey();
+        attempt.longest_pause = survey.lengths.longest;
         let is_death = |entry: &&Entry| {
             (entry.role, entry.fault.form, entry.fault.length) == (Role::Holder, Form::Crash, None)
         };
-        for Entry { fault, starts, .. } in search.survey().entries.iter().filter(is_death) {
-            for (crashed, id) in starts.all().take(CRASHES).filter_map(|at| fault.alone_in(&calm, at)) {
+        for entry in survey.entries.iter().filter(is_death) {
+            for (crashed, id) in
+                survey.first_starts(entry).filter_map(|at| entry.fault.alone_in(&survey.calm, at))
+            {
                 let (run, facts) = Trial::new(&crashed.scenario()?).settle_with_facts();
                 attempt.idle_after_crash = attempt.idle_after_crash.max(run.longest_idle);
                 if customers_charged(&facts) < Attempt::CUSTOMERS {
@@ -145,7 +145,7 @@ impl RepairSearch {
         let mut attempt = self.attempt.clone();
         let Some(search) = &self.search else { return attempt };
         let answer = search.answer();
-        let is_judged = answer.result.judged > 0 && answer.result.end != SearchEnd::Interrupted;
+        let is_judged = answer.result.judged > 0 && answer.covered.is_complete;
         if let Some(found) = &answer.result.found {
             attempt.outcome = AttemptOutcome::ChargedTwice;
             attempt.instruction.clone_from(&answer.instruction);
@@ -159,17 +159,8 @@ impl RepairSearch {
     /// Returns a document in whose run the store rejects a charge or recognizes its key, and nothing is damaged, with the
     /// id of its fault. Simulates pauses of the holder and of the store to find it.
     pub fn stopped_attack(&self) -> Option<(Document, String)> {
-        super::stopped_attack::find(&self.attempt.document, &self.search.as_ref()?.survey().entries)
+        super::stopped_attack::find(&self.attempt.document, self.search.as_ref()?.survey())
     }
-}
-
-/// Lengthens the run to its last write, because the search starts faults only within the run.
-fn cover_writes(document: &mut Document, scenario: &Scenario, facts: &Facts) -> Result<(), Problems> {
-    let last = facts.writes.last().map_or(Span::ZERO, |write| write.at.since(SimTime::ZERO));
-    if last > scenario.duration.0 {
-        document.set("duration", &Dur(last.rounded_up_to(Span::from_secs(1))).to_string())?;
-    }
-    Ok(())
 }
 
 /// Returns the customer whom a request charges.

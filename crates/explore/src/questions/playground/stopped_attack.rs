@@ -9,12 +9,10 @@ use super::RepairCard;
 use super::repair::customer;
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
-
-/// Number of starts that are tried for each pause.
-const STARTS: usize = 8;
+use crate::kit::sweep::Survey;
 
 /// Returns the document with a pause after which the store stops a charge, and the id of that pause.
-pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, String)> {
+pub(super) fn find(calm: &Document, survey: &Survey) -> Option<(Document, String)> {
     let scenario = calm.scenario().ok()?;
     // A key is meant for a call that is sent again, and a fence for a holder that is late.
     let preferred = if RepairCard::IdempotencyKey.is_on(&scenario) { Role::Store } else { Role::Holder };
@@ -24,10 +22,16 @@ pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, St
             (Role::Holder | Role::Store, Form::Pause | Form::PauseBeforeSend)
         )
     };
-    let mut pauses: Vec<&Entry> = catalogue.iter().filter(is_pause).collect();
-    kernel::order::by_key(&mut pauses, |entry| (entry.role != preferred, entry.fault.length));
-    for Entry { fault, starts, .. } in pauses {
-        for start in starts.all().take(STARTS) {
+    let mut pauses: Vec<&Entry> = survey.entries.iter().filter(is_pause).collect();
+    kernel::order::by_key(&mut pauses, |entry| entry.role != preferred);
+    // The shortest pause that shows it makes the clearest picture.
+    let mut lengths = survey.lengths.all();
+    kernel::order::by_key(&mut lengths, |length| *length);
+    for (entry, length) in
+        pauses.into_iter().flat_map(|entry| lengths.iter().map(move |length| (entry, *length)))
+    {
+        let fault = entry.fault.resized(length);
+        for start in survey.first_starts(entry) {
             let Some((mut attacked, id)) = fault.alone_in(calm, start) else { continue };
             let (settled, facts) = Trial::new(&attacked.scenario().ok()?).settle_with_facts();
             if !has_stopped_charge(&facts) {

@@ -95,8 +95,8 @@ impl WorstCase {
             Figure::RiskDrift => AddedFault::ClockDrift,
         };
         let is_risk = tolerance.figure.group() == FigureGroup::Risk;
-        let keeps_workers =
-            is_risk && self.experiment.variants.as_ref().is_some_and(|all| all.is_any_unsafe());
+        let keeps_workers = self.experiment.is_only_swept()
+            || (is_risk && self.experiment.variants.as_ref().is_some_and(|all| all.is_any_unsafe()));
         let duration = self.experiment.claimed_duration();
         let scope = Scope { duration, keeps_workers, ..Scope::of(Varied::Added(fault)) };
         let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });
@@ -126,7 +126,8 @@ impl WorstCase {
         let times_out = matches!(figure, Figure::OutageSilent | Figure::Pause) || tolerance.assumes.is_some();
         let can_reject = configuration.scenario.store.iter().any(|store| !store.checks_nothing());
         let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
-        let lacks_own_runs = variants.is_some() && self.experiment.own_rounds() == 0;
+        let lacks_own_runs =
+            variants.is_some() && figure != Figure::RiskPause && self.experiment.own_rounds() == 0;
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
         let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key).into());
         let all = [

@@ -8,6 +8,7 @@ use super::configuration::Configuration;
 use super::experiment::{DRIFT_PPM, Experiment, FAILOVER, Probe};
 use super::program::{Writes, step};
 use super::steady::millis;
+use super::swept::PAUSES;
 use super::{Figure, FigureGroup};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::span;
@@ -222,7 +223,7 @@ impl Experiment {
             Figure::OutageSilent => (Form::CUT_OFF, clients, Some(size)),
             Figure::Latency => (Form::Delay("lock", size.scaled(1, 2)), clients, None),
             Figure::Pause | Figure::RiskPause => {
-                (if is_odd { Form::PauseBeforeSend } else { Form::Pause }, holder, Some(size))
+                (PAUSES[probe.target as usize % PAUSES.len()], holder, Some(size))
             }
             Figure::Job => return Ok(()),
             Figure::TakeoverCrash | Figure::TakeoverFailover => (Form::Crash, holder, None),

@@ -62,12 +62,12 @@ impl Experiment {
             let per_mille = longest.as_micros() / (variant.faultless.end.as_micros() / 1_000 + 1);
             Some(OVERHEAD + variant.faultless.steps * per_mille / 1_000)
         });
-        // A stale write needs the right message and the right length.
-        let factor = if self.figure == Figure::RiskPause { 2 } else { 1 };
-        let rounds = |cost: u64| factor * (COST / cost).max((COST_MAX / cost).clamp(ROUNDS_MIN, ROUNDS));
         match cost {
-            Some(cost) if cost <= RUN_COST_MAX => rounds(cost),
-            Some(cost) if factor > 1 && cost <= 4 * RUN_COST_MAX => ROUNDS_MIN / 2,
+            // The sweep has these runs.
+            _ if self.figure == Figure::RiskPause => 0,
+            Some(cost) if cost <= RUN_COST_MAX => {
+                (COST / cost).max((COST_MAX / cost).clamp(ROUNDS_MIN, ROUNDS))
+            }
             _ => 0,
         }
     }
@@ -88,7 +88,7 @@ impl Experiment {
         }
         let (nth, is_clock) = (round - round / 3, self.has_clock_fault());
         if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
-            return Some(self.first_probe(&variants, nth, size, worst.is_some()));
+            return Some(self.first_probe(&variants, nth, size));
         }
         let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
         let (target, (variant, holds)) = (self.any_target(rng), pick(rng, &variants));
@@ -108,13 +108,10 @@ impl Experiment {
     }
 
     /// Returns a fault in the first hold: `SENDS` of them in the scenario as it is, and as many with equal starts.
-    fn first_probe(&self, variants: &[(usize, Vec<&Hold>)], nth: u64, size: u64, has_failed: bool) -> Probe {
+    fn first_probe(&self, variants: &[(usize, Vec<&Hold>)], nth: u64, size: u64) -> Probe {
         let is_clock = self.has_clock_fault();
         let is_second = nth >= SENDS && !is_clock;
-        // If the longest pause does no damage, one that ends while the successor works still can.
-        let is_shorter = is_second && self.figure == Figure::RiskPause && !has_failed;
-        let (variant, holds) = &variants[usize::from(is_second && !is_shorter) % variants.len()];
-        let size = if is_shorter { size.min(millis(self.configuration.aftermath())) } else { size };
+        let (variant, holds) = &variants[usize::from(is_second) % variants.len()];
         let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
         Probe { size, target, ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize)) }
     }
@@ -185,15 +182,11 @@ impl Experiment {
 
     /// Returns a size up to `most`. Damage need not grow with the size of the fault.
     fn any_size(&self, rng: &mut Rng, most: u64) -> u64 {
-        let (free, period) = (millis(self.configuration.free_after()), self.steady.period);
+        let free = millis(self.configuration.free_after());
         let size = match rng.below(4) {
             0 => 1 + rng.below(most.max(1)),
             // A worker can harm the holder when a request has failed and the service is back.
             2 if self.figure.group() == FigureGroup::Survival => 1 + (most >> (1 + rng.below(6))),
-            // Some stores accept a stale write only between the takeover and the next holder's first write.
-            kind @ (1 | 2) if self.figure == Figure::RiskPause && (kind == 2 || most == self.size_max()) => {
-                free.saturating_sub(period / 2) + 1 + rng.below(period + 1_000)
-            }
             1 | 2 if self.figure == Figure::TakeoverFailover => free / 2 + rng.below(free / 2 + 1),
             1 => most - rng.below(most / 3 + 1),
             _ => most,

@@ -12,11 +12,14 @@ use serde_json::{Value, json};
 use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
+use super::swept::PAUSES;
 use super::times::Measured;
 use super::{Extent, Figure, FigureGroup, Limit, bounds};
 use crate::kit::bisect::bisect;
 use crate::kit::cover::{Cover, within};
+use crate::kit::runner::Work;
 use crate::kit::search::Search;
+use crate::kit::sweep::Sweep;
 use crate::kit::timed_fault::span;
 
 /// Simulation steps after which the sampling of a figure ends, if it has had `ROUNDS_MIN` rounds.
@@ -56,6 +59,8 @@ pub(super) struct WorstCase {
     pub(super) times: Option<(Measured, Span)>,
     /// Starts of the fault. Those of each further point of a pause follow at a distance of `POINT`.
     cover: Cover,
+    /// The sweep of a risk, once it has begun. It is not saved, and begins again with the sizes that are still open.
+    sweep: Option<Box<Sweep>>,
 }
 
 const POINT: u64 = 1 << 40;
@@ -100,7 +105,16 @@ impl WorstCase {
         let worst = needs_no_fault
             .then_some(Probe { own: Some(Own { variant: 0, worker: 0, at: 0, until: 0 }), ..Probe::FIRST });
         let stage = if experiment.applies() && !needs_no_fault { Stage::First } else { Stage::Done };
-        Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst, times: None }
+        Self {
+            cover: uncovered(&experiment),
+            experiment,
+            stage,
+            end,
+            round: 0,
+            worst,
+            times: None,
+            sweep: None,
+        }
     }
 
     pub(super) fn is_over(&self) -> bool {
@@ -123,14 +137,14 @@ impl WorstCase {
     /// Runs a single simulation, and a bisection if that finds a worse run.
     pub(super) fn run_round(&mut self) {
         let next = match self.stage {
+            _ if self.experiment.is_only_swept() => self.continue_sweep(),
             Stage::Covering => self.cover(),
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-                None if self.experiment.figure == Figure::RiskClockJump => self.probe_jump(),
                 None => match self.experiment.figure.group() {
                     FigureGroup::Survival | FigureGroup::Overlap => self.probe_later_renewal(),
                     FigureGroup::Takeover => self.probe_attempt(),
-                    FigureGroup::Risk => self.probe_pause(),
+                    FigureGroup::Risk => self.continue_sweep(),
                 },
             },
             _ => self.sample(),
@@ -162,28 +176,30 @@ impl WorstCase {
         })
     }
 
-    /// Runs the next probe of the verdict, after the last of the own rounds. Returns the next stage.
-    fn probe_pause(&mut self) -> Result<Stage, Stage> {
-        let nth = self.round.saturating_sub(self.experiment.own_rounds());
-        let known = self.worst.map(|worst| worst.size);
-        let Some(probe) = self.experiment.pause_probe(nth, known) else { return Ok(Stage::Done) };
-        self.round += 1;
-        let size = match known {
-            Some(_) => self.examined_size(),
-            None => probe.fault.length.max(self.experiment.size_max()),
-        };
-        if let Some(pause) = self.experiment.damaging_pause(probe, size) {
-            self.try_fault(pause, false)?;
+    /// Runs the next case of the sweep, after the last of the own rounds. Returns the next stage.
+    fn continue_sweep(&mut self) -> Result<Stage, Stage> {
+        if self.sweep.is_none() {
+            self.sweep = self.experiment.sweep(self.worst.map(|worst| worst.size)).map(Box::new);
         }
-        Ok(Stage::OwnRuns)
-    }
-
-    /// Tries the jumps of the catalogue, after the last of the own rounds. Returns the next stage.
-    fn probe_jump(&mut self) -> Result<Stage, Stage> {
-        if let Some(jump) = self.experiment.damaging_jump(self.worst.map(|worst| worst.size)) {
-            self.try_fault(jump, false)?;
+        let Some(sweep) = &mut self.sweep else { return Ok(Stage::Done) };
+        if let Some(hit) = sweep.next() {
+            self.experiment.runs += 1;
+            self.experiment.cost += Work::of_run(hit.judged.steps).steps;
         }
-        Ok(Stage::Done)
+        let found = sweep.record.found.as_ref().and_then(|hit| self.experiment.probe_of(hit));
+        let (is_over, is_complete) = (sweep.is_over(), sweep.record.is_complete());
+        match found {
+            Some(jump) if self.experiment.has_clock_fault() => self.try_fault(jump, false)?,
+            Some(pause) => self.worst = Some(pause),
+            None => {}
+        }
+        if is_over {
+            self.sweep = None;
+            return if self.worst.is_some() || is_complete { Ok(Stage::Done) } else { Err(Stage::CutShort) };
+        }
+        // Until then, the figure has no value.
+        let has_value = self.worst.is_some() || is_complete || !self.experiment.is_only_swept();
+        Ok(if has_value { Stage::OwnRuns } else { Stage::First })
     }
 
     /// Tries the next fault during the candidate's first attempt, after the last of the own rounds. Returns the next stage.
@@ -418,12 +434,21 @@ impl WorstCase {
             && losing_targets >> experiment.targets() == 0
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
             && worst.is_none_or(|worst| {
-                // A probe can find a larger fault than the figure samples.
+                // The sweep can find a larger fault than the figure samples.
                 let is_probed = worst.own.is_some_and(|own| own.until > 0);
                 worst.size <= if is_probed { millis(HORIZON_MAX) } else { experiment.size_max() }
-                    && worst.target < experiment.targets()
+                    && worst.target < experiment.targets().max(PAUSES.len() as u64)
                     && worst.begins() <= HORIZON_MAX
             });
-        fits.then_some(Self { experiment, stage, end: self.end, round, worst, times, cover: Cover { gaps } })
+        fits.then_some(Self {
+            experiment,
+            stage,
+            end: self.end,
+            round,
+            worst,
+            times,
+            cover: Cover { gaps },
+            sweep: None,
+        })
     }
 }

@@ -7,7 +7,9 @@ use scenario::link::Link;
 use scenario::{Availability, Data, Tone};
 use serde_json::{Value, json};
 
-use crate::questions::locks::{Cell, Harm};
+use crate::kit::labels::coverage::Covered;
+use crate::kit::violation::Harm;
+use crate::questions::locks::Cell;
 use crate::wording::claims;
 
 impl Cell {
@@ -138,6 +140,7 @@ impl Cell {
             "idle_link": self.idle_run.as_ref().map(link),
             "waits_for_server": self.waits_for_server,
             "other_fault": self.other_fault(),
+            "coverage": self.covered().map(Covered::json),
             "claims": claims::json(&self.claims()),
         })
     }

@@ -25,7 +25,13 @@ impl LockReport<'_> {
 
     fn sentences(self) -> Vec<String> {
         let standing = self.standing();
-        let Standing { common, best, weaker, broken, unfit, unjudged, .. } = &standing;
+        let Standing { common, best, weaker, broken, unfit, unjudged, unfinished, .. } = &standing;
+        if !unfinished.is_empty() {
+            let lacking = subject(unfinished, "lacks", "lack");
+            return vec![format!(
+                "The search was interrupted, and {lacking} some results. So the table has no conclusion."
+            )];
+        }
         if best.is_empty() && weaker.is_empty() && broken.is_empty() && unjudged.is_empty() {
             let only = if unfit.is_empty() {
                 "Without a lock, nothing keeps a second worker out. Only the store can protect the data."

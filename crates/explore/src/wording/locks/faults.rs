@@ -17,6 +17,7 @@ impl LockFault {
             Self::ServerFailure => "One server fails",
             Self::Restart => "All restart",
             Self::Crash => "Crash",
+            Self::Shutdown => "Shutdown",
         }
     }
 
@@ -30,6 +31,7 @@ impl LockFault {
             Self::ServerFailure => "the failure of one server",
             Self::Restart => "a restart of all servers",
             Self::Crash => "a crash",
+            Self::Shutdown => "a shutdown",
         }
     }
 
@@ -39,14 +41,18 @@ impl LockFault {
         match self {
             Self::Pause => format!("the holder is paused for up to {size}"),
             Self::DelayedWrite => format!("the holder's writes and renewals arrive up to {size} late"),
-            Self::Partition => format!("the holder cannot reach the lock service for {size}"),
+            Self::Partition => format!("the holder cannot reach the lock service for up to {size}"),
             Self::ClockJump => format!("the wall clock of a worker or of all servers jumps by {size}"),
             Self::Failover => {
                 format!("{}, or {}", Self::ServerFailure.text(setup), Self::Restart.text(setup))
             }
-            Self::ServerFailure => format!("the leader or the first server is down for {size}"),
-            Self::Restart => format!("all servers crash, and are back after {}", rounded_length(RESTART)),
+            Self::ServerFailure => format!("the leader or the first server is down for up to {size}"),
+            Self::Restart => format!(
+                "all servers are down for up to {size}; the idle time is that of {}",
+                rounded_length(RESTART)
+            ),
             Self::Crash => "the holder or its host crashes and stays down".to_owned(),
+            Self::Shutdown => "the holder gets SIGTERM".to_owned(),
         }
     }
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use super::cell::link;
+use crate::kit::labels::coverage::Covered;
 use crate::questions::locks::{Cell, LockFault, LockReport, LockRow, LockTable};
 
 const NO_RESULT: &str = "The lock is not granted even without a fault, or the search was interrupted.";
@@ -51,9 +52,11 @@ impl LockTable {
 
 impl LockReport<'_> {
     /// Returns a line for each cell with [another fault](Cell::other_fault), for each column, for each row that has needs or
-    /// settings, and for each row with cells that fails without any fault.
+    /// settings, and for each row with cells that fails without any fault. The last line says what the cells have covered.
     pub fn notes(self) -> Vec<String> {
-        [self.other_fault_notes(), self.setup_notes(), self.faultless_notes()].concat()
+        let covered = Covered::together(self.cells.iter().flatten().filter_map(Cell::covered));
+        let covered = Vec::from_iter(covered.map(|covered| covered.text()));
+        [self.other_fault_notes(), self.setup_notes(), self.faultless_notes(), covered].concat()
     }
 
     fn other_fault_notes(self) -> Vec<String> {
@@ -134,8 +137,7 @@ impl LockReport<'_> {
     fn cells_json(self, row: &LockRow, cells: &[Option<Cell>]) -> Map<String, Value> {
         let reason = if row.problem.is_some() { row.needs() } else { Some(NO_RESULT.to_owned()) };
         let entry = |fault: LockFault, cell: Option<&Cell>| {
-            let empty =
-                || json!({ "data": null, "availability": null, "text": reason, "link": null, "claims": [] });
+            let empty = || json!({ "data": null, "availability": null, "text": reason, "link": null, "coverage": null, "claims": [] });
             (fault.name().to_owned(), cell.map_or_else(empty, Cell::json))
         };
         let mut entries: Vec<_> =

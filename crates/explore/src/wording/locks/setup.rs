@@ -6,7 +6,8 @@ use kernel::Span;
 
 use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Token};
 
-pub(super) const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
+pub(super) const REPEATS: &str =
+    "A write that a worker repeats after a timeout does not count, because no lock would prevent it.";
 
 impl LockSetup {
     /// Returns sentences that state the job, the stores and the lease, and how they differ from the user's.

@@ -25,7 +25,7 @@ use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
 use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
-use crate::kit::search::Search;
+use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::strip::Strip;
 use crate::kit::trial::remedied;
 use crate::kit::vary::Vary;
@@ -40,7 +40,7 @@ use crate::questions::counterexample::CounterexampleSearch;
 pub struct FixSearch {
     subject: Arc<Subject>,
     round: Round,
-    parts: Vec<Task<Option<Output>>>,
+    parts: Vec<Part>,
     /// Search for a fault that does damage, during its round.
     exposure: Option<CounterexampleSearch>,
     /// A fault with which the lock service loses a grant, without damage.
@@ -55,7 +55,7 @@ pub struct FixSearch {
     rows: Rows,
     /// The cells of the scenario as it is, and then those of the fixes.
     cells: Vec<Cells>,
-    /// Steps for the table. They do not reduce those that are left for remedies.
+    /// Steps for the table, and for the search for a fault that does damage. They do not reduce those that are left for remedies.
     table_steps: u64,
     /// Results of the finished rounds, without the fixes.
     found: Fixes,
@@ -89,7 +89,29 @@ enum Round {
     Over,
 }
 
-type Part = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
+/// A task with the number of runs after which its turn ends. It then continues in the next round.
+#[derive(Clone, Debug)]
+struct Part {
+    task: Task<Option<Output>>,
+    runs_left: u64,
+}
+
+impl Part {
+    const fn is_over(&self) -> bool {
+        self.task.is_over || self.runs_left == 0
+    }
+}
+
+impl Search for Part {
+    fn advance(&mut self, runs: u64) -> bool {
+        let runs = runs.min(self.runs_left);
+        self.task.advance(runs);
+        self.runs_left -= runs;
+        self.is_over()
+    }
+}
+
+type Body = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
 
 #[derive(Clone, Debug)]
 enum Output {
@@ -207,14 +229,14 @@ impl FixSearch {
     /// Returns none if the search is over.
     pub fn parts(&mut self) -> Vec<&mut dyn Search> {
         while self.round != Round::Over
-            && self.parts.iter().all(|part| part.is_over)
+            && self.parts.iter().all(Part::is_over)
             && self.prices.iter().all(Price::is_over)
             && self.exposure.iter_mut().all(|search| search.round().is_empty())
         {
             self.collect();
             self.start_round();
         }
-        let tasks = self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search);
+        let tasks = self.parts.iter_mut().filter(|part| !part.is_over()).map(|part| part as &mut dyn Search);
         let prices = self.prices.iter_mut().filter(|price| !price.is_over());
         let faults = self.exposure.iter_mut().flat_map(CounterexampleSearch::round);
         tasks.chain(prices.map(|price| price as &mut dyn Search)).chain(faults).collect()
@@ -223,7 +245,7 @@ impl FixSearch {
     /// Returns the finished part of the search, from 0 to 1.
     pub fn progress(&self) -> f64 {
         let done =
-            self.parts.iter().filter(|part| part.is_over).count() as f64 / self.parts.len().max(1) as f64;
+            self.parts.iter().filter(|part| part.is_over()).count() as f64 / self.parts.len().max(1) as f64;
         match self.round {
             Round::New | Round::Written => 0.0,
             Round::Varied => 0.05 + done / 10.0,
@@ -250,7 +272,10 @@ impl FixSearch {
         let mut search = self.clone();
         search.collect();
         let listed = search.complete_fixes();
-        search.found.steps += search.table_steps;
+        let unfinished =
+            search.parts.iter().fold(Work::default(), |sum, part| sum.plus(part.task.runner.spent));
+        search.found.steps += search.table_steps + unfinished.steps;
+        search.found.runs += unfinished.runs;
         search.found.runs += search.prices.iter().map(|price| price.work().runs).sum::<u64>();
         let Self { subject, goals, tried, found, .. } = search;
         let shares = subject.shares();
@@ -302,8 +327,8 @@ impl FixSearch {
         if let Some(search) = self.exposure.take() {
             self.take_exposure(search);
         }
-        let parts = std::mem::take(&mut self.parts).into_iter();
-        let results: Vec<_> = parts.map(|part| (part.runner, part.found)).collect();
+        let finished = self.parts.extract_if(.., |part| part.task.is_over);
+        let results: Vec<_> = finished.map(|part| (part.task.runner, part.task.found)).collect();
         let subject = Arc::make_mut(&mut self.subject);
         for (runner, output) in results {
             self.found.runs += runner.spent.runs;
@@ -351,16 +376,16 @@ impl FixSearch {
     fn take_exposure(&mut self, search: CounterexampleSearch) {
         let found = search.single_fault();
         self.found.runs += found.work.runs;
-        self.found.steps += found.work.steps;
+        self.table_steps += found.work.steps;
         if found.loses_only_grant {
             // That ends `search`, but another fault can still do damage.
             self.lost_grant = found.fault.map(|(fault, _)| fault);
-            self.exposure = exposure::search(&self.subject, Sought::Damage, self.left(50));
+            self.exposure = exposure::search(&self.subject, Sought::Damage, self.exposure_budget(50));
             return;
         }
         let subject = Arc::make_mut(&mut self.subject);
         subject.exposure = Exposure::of(subject, &found);
-        let has_harmful_fault = subject.exposure.as_ref().is_some_and(|exposure| exposure.range.is_some());
+        let has_harmful_fault = subject.exposure.as_ref().is_some_and(|exposure| exposure.has_fault);
         subject.is_by_design =
             has_harmful_fault && !subject.scenario.store.is_empty() && subject.has_only_takeovers();
         if !subject.is_by_design && subject.written.is_some_and(|run| !failures(subject, &run).is_empty()) {
@@ -368,7 +393,8 @@ impl FixSearch {
         }
         self.found.flaw =
             subject.written.and_then(|run| left_out(subject, &run, &found, self.lost_grant.as_ref()));
-        self.found.is_cut_short |= found.is_cut_short;
+        self.found.is_cut_short |=
+            found.flaw.is_none() && (!found.covered.is_complete || found.covered.unsettled > 0);
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
             (subject.ranges, subject.has_added_fault, subject.exposure) = (vec![range], true, None);
         }
@@ -399,13 +425,19 @@ impl FixSearch {
         (self.budget / 100 * percent).saturating_sub(self.found.steps)
     }
 
-    fn add(&mut self, budget: u64, part: Arc<Part>) {
+    /// Returns the steps for the search for a fault that does damage. Like those of the cells, its sweeps have their own
+    /// budget, unless the caller has set one.
+    fn exposure_budget(&self, percent: u64) -> u64 {
+        if self.is_budget_strict { self.left(percent).saturating_sub(self.table_steps) } else { STEPS_MAX }
+    }
+
+    fn add(&mut self, budget: u64, part: Arc<Body>) {
         let body = move |runner: &mut Runner, output: &mut Option<Output>| {
             part(runner).map(|done| *output = Some(done))
         };
         let mut task = Task::new(Work::steps(budget), None, Arc::new(body));
         task.runner.run_max = self.run_steps().saturating_mul(20).clamp(400_000, Simulation::STEPS_MAX);
-        self.parts.push(task);
+        self.parts.push(Part { task, runs_left: u64::MAX });
     }
 
     fn start_round(&mut self) {
@@ -492,7 +524,7 @@ impl FixSearch {
         if is_wanted && is_too_long {
             self.found.is_cut_short = true;
         } else if is_wanted {
-            self.exposure = exposure::search(subject, Sought::AnyViolation, self.left(percent));
+            self.exposure = exposure::search(subject, Sought::AnyViolation, self.exposure_budget(percent));
         }
         Round::Exposure
     }

@@ -18,8 +18,10 @@ use crate::questions::fixes::{
 use crate::questions::locks::LockFault;
 
 const PAUSE: FixColumn = FixColumn::Fault(LockFault::Pause);
-/// Parts of the budget that one cell may take, unless it has the budget of `compare`.
+/// Parts of a caller's budget that one cell may take.
 const CELL_SHARES: u64 = 5;
+/// Least and most runs of a cell before the next one has its turn. Its turns grow with its runs.
+const TURN: (u64, u64) = (12, 200);
 
 impl FixSearch {
     /// Returns the intermediate or final table. Its rows refer to the fixes of [`FixSearch::result`].
@@ -65,7 +67,7 @@ impl FixSearch {
             fix: cells.tried,
             purpose: fix.map(|fix| self.order().purpose(fix)),
             cells: columns.all.iter().map(cell).collect(),
-            reach: cells.get(FixColumn::OwnFault).and_then(|cell| Some(cell.reach?.round)),
+            reach: cells.get(FixColumn::OwnFault).and_then(|cell| cell.reach),
         }
     }
 
@@ -180,7 +182,7 @@ impl FixSearch {
     fn vary_with(&mut self, index: usize, fix: Fix) {
         let row = self.add_row(Some(index));
         if self.order().purpose(&fix) == Purpose::Protect {
-            self.add_cell(row, PAUSE, self.cell_budget(PAUSE));
+            self.add_cell(row, PAUSE, self.cell_budget());
         }
         let (subject, first, failure) =
             (self.subject.clone(), self.goals[0].clone(), self.goals[fix.repairs].run.failure);
@@ -234,11 +236,10 @@ impl FixSearch {
         self.add(budget, Arc::new(part));
     }
 
-    /// Returns the cells that are still needed, each with the index of its row: first those of the table column by column, and
-    /// then those of the fixes without a row.
-    fn open_cells(&self) -> Vec<(usize, FixColumn)> {
-        let Some(columns) = self.columns() else { return Vec::new() };
-        let (is_merged, columns) = (columns.merged.is_some(), columns.searched());
+    /// Returns the cells that are still needed, each with the index of its row: those of the table, and then those of the fixes
+    /// without a row.
+    fn open_cells(&self) -> [Vec<(usize, FixColumn)>; 2] {
+        let columns = self.columns().map(|columns| columns.searched()).unwrap_or_default();
         let place = |tried: Option<usize>| self.cells.iter().position(|cells| cells.tried == tried);
         let shown: Vec<usize> = place(None)
             .into_iter()
@@ -246,50 +247,40 @@ impl FixSearch {
             .collect();
         let others =
             self.listed.iter().filter_map(|index| place(Some(*index))).filter(|row| !shown.contains(row));
-        let mut open = Vec::new();
-        for rows in [shown.clone(), others.collect()] {
-            for column in &columns {
-                open.extend(rows.iter().map(|row| (*row, *column)));
-            }
-        }
-        open.retain(|(row, column)| self.cells[*row].get(*column).is_none());
-        if is_merged {
-            // The search for a reach takes many runs, and the same column shows sooner that the cell fails.
-            let is_slow = |(row, column): &(usize, FixColumn)| {
-                *column == FixColumn::OwnFault && self.fix_of(&self.cells[*row]).is_some_and(Fix::needs_reach)
-            };
-            kernel::order::by_key(&mut open, is_slow);
-        }
-        open
+        [shown.clone(), others.collect()].map(|rows| {
+            let all = rows.into_iter().flat_map(|row| columns.iter().map(move |column| (row, *column)));
+            all.filter(|(row, column)| self.cells[*row].get(*column).is_none()).collect()
+        })
     }
 
-    /// The search of `compare` has a budget of its own. With less, a cell would be unknown that `compare` can decide.
-    const fn cell_budget(&self, column: FixColumn) -> u64 {
-        if matches!(column, FixColumn::Fault(_)) && !self.is_budget_strict {
-            u64::MAX
-        } else {
-            self.budget / CELL_SHARES
-        }
+    /// A sweep has a budget of its own. With less, a cell would be unknown that `compare` can decide.
+    const fn cell_budget(&self) -> u64 {
+        if self.is_budget_strict { self.budget / CELL_SHARES } else { u64::MAX }
     }
 
     pub(super) fn left_with_table(&self) -> u64 {
         self.left(100).saturating_sub(self.table_steps)
     }
 
-    /// Starts the next column.
+    /// Gives each open cell its next turn, so that all have their first runs before any has many.
     pub(super) fn fill_cells(&mut self) -> Round {
-        let open = self.open_cells();
-        let Some(next) = open.chunk_by(|one, next| one.1 == next.1).next() else {
-            return self.start_prices();
-        };
-        let (_, column) = next[0];
-        let mut budget = self.cell_budget(column);
-        if self.is_budget_strict {
-            // Cells that fail leave most of their share.
-            budget = budget.min(2 * self.left_with_table() / open.len() as u64).max(1);
+        if self.parts.is_empty() {
+            let groups = self.open_cells();
+            let mut budget = self.cell_budget();
+            if self.is_budget_strict {
+                // Cells that fail leave most of their share.
+                let count = groups.iter().map(Vec::len).sum::<usize>() as u64;
+                budget = budget.min(3 * self.left_with_table() / (2 * count).max(1)).max(1);
+            }
+            let Some(next) = groups.into_iter().find(|open| !open.is_empty()) else {
+                return self.start_prices();
+            };
+            for (row, column) in next {
+                self.add_cell(row, column, budget);
+            }
         }
-        for (row, _) in next {
-            self.add_cell(*row, column, budget);
+        for part in &mut self.parts {
+            part.runs_left = part.task.runner.spent.runs.clamp(TURN.0, TURN.1);
         }
         Round::Cells
     }
@@ -297,6 +288,6 @@ impl FixSearch {
     /// Returns the finished part of all cells, from 0 to 1.
     pub(super) fn share_of_cells(&self) -> f64 {
         let done: usize = self.cells.iter().map(|cells| cells.searched.len()).sum();
-        done as f64 / (done + self.open_cells().len()) as f64
+        done as f64 / (done + self.open_cells().concat().len()) as f64
     }
 }

@@ -1,0 +1,181 @@
+//! The sizes of a fault at one start: it ends in the gaps between the moments of its longest run, and then between two
+//! ends that have different results.
+
+use kernel::{ProcessId, STEP_MICROS, Span};
+use scenario::facts::{Facts, WriteKind};
+
+use super::moments::{Event, Gap, Kind, Moment, gaps};
+
+/// Size with which a process is back before anything else happens.
+pub(crate) const SHORTEST: Span = Span::from_micros(STEP_MICROS);
+
+/// Returns the sizes with which a fault from `start` ends between the moments during its longest run, in order. `is_news` tells
+/// the moments that the fault has brought about. Until another worker gets the lock, all others are those of the usual work.
+///
+/// Round 0 has the middle of the first gap, and of the gap after the first moment of each kind. Later rounds take other
+/// places, in the gaps after later moments.
+pub(super) fn sizes_between(
+    during: &[Moment],
+    (start, longest): (Span, Span),
+    round: usize,
+    is_news: &dyn Fn(&Kind) -> bool,
+) -> Vec<Span> {
+    let gaps = gaps(during, start, start + longest);
+    let has_news = during.iter().any(|moment| is_news(&moment.kind));
+    // Each kind of moment with the gaps that follow it.
+    let (mut following, mut has_passed_on): (Vec<(Kind, Vec<&Gap>)>, bool) = (Vec::new(), false);
+    for (before, gap) in gaps.iter().zip(gaps.iter().skip(1)) {
+        has_passed_on |= has_news && before.next.iter().any(|kind| kind.what == Event::Grant);
+        for kind in before.next.iter().filter(|kind| has_passed_on || is_news(kind) || round > 0) {
+            match following.iter_mut().find(|(known, _)| known == kind) {
+                Some((_, all)) => all.push(gap),
+                None => following.push((*kind, vec![gap])),
+            }
+        }
+    }
+    let size = |gap: &Gap| {
+        let (least, most) = (gap.from.saturating_sub(start), gap.until.saturating_sub(start));
+        within(least, most, round).unwrap_or(most)
+    };
+    let first = gaps.iter().find(|gap| gap.from < gap.until);
+    let mut sizes: Vec<Span> =
+        first.into_iter().chain(following.iter().map(|(_, all)| all[round % all.len()])).map(size).collect();
+    sizes.retain(|size| Span::ZERO < *size && *size < longest);
+    kernel::order::by_key(&mut sizes, |size| *size);
+    sizes.dedup();
+    sizes
+}
+
+/// Returns a round size strictly between two others: for `nth` from 0 on, near 1/2, 1/4, 3/4, 1/8 of the way, and so on.
+fn within(least: Span, most: Span, nth: usize) -> Option<Span> {
+    const WHOLE: u64 = 1 << u16::BITS;
+    let part = u64::from((nth as u16).wrapping_add(1).reverse_bits());
+    let width = most.saturating_sub(least);
+    let exact = (least + width.scaled(part, WHOLE)).as_micros();
+    let units =
+        [100 * STEP_MICROS, 10 * STEP_MICROS].into_iter().filter(|unit| 8 * unit <= width.as_micros());
+    let mut rounded = units
+        .chain([STEP_MICROS, 100, 10, 1])
+        .map(|unit| Span::from_micros((exact + unit / 2) / unit * unit));
+    rounded.find(|size| least < *size && *size < most)
+}
+
+/// The result of a run, as far as it tells on which side of a race the fault has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Side {
+    /// The run has the failure that is sought.
+    Fails,
+    /// With the first write that is late or rejected.
+    Passes(Option<LateWrite>),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct LateWrite {
+    store: ProcessId,
+    is_claim: bool,
+    is_accepted: bool,
+}
+
+impl Side {
+    pub(super) fn of(facts: &Facts, fails: bool) -> Self {
+        if fails {
+            return Self::Fails;
+        }
+        let mut of_workers = facts.writes.iter().filter(|write| write.kind != WriteKind::Requeue);
+        let late = of_workers.find(|write| write.stale || write.unlocked || !write.accepted);
+        Self::Passes(late.map(|write| LateWrite {
+            store: write.store,
+            is_claim: write.kind == WriteKind::Raise,
+            is_accepted: write.accepted,
+        }))
+    }
+}
+
+/// The results on both sides of a race. It is the same race at every start of a fault.
+pub(super) type Race = (Side, Side);
+
+/// The sizes of one fault at one start.
+#[derive(Clone, Debug)]
+pub(super) struct Ends {
+    /// Sizes that remain, the next one last.
+    untried: Vec<Span>,
+    /// In order of size.
+    tried: Vec<(Span, Side)>,
+    /// Distance between two sizes below which no event fits between their ends.
+    resolution: Span,
+}
+
+impl Ends {
+    /// `sizes` are in order, and below `longest`.
+    pub(super) fn new(mut sizes: Vec<Span>, longest: Span, side: Side, resolution: Span) -> Self {
+        sizes.dedup();
+        sizes.reverse();
+        Self { untried: sizes, tried: vec![(longest, side)], resolution }
+    }
+
+    pub(super) fn note(&mut self, size: Span, side: Side) {
+        self.tried.insert(self.tried.partition_point(|(known, _)| *known < size), (size, side));
+        if side == Side::Fails {
+            // Only a shorter fault can still be news.
+            self.untried.retain(|untried| *untried < size);
+            self.tried.retain(|(known, _)| *known <= size);
+        }
+    }
+
+    /// Returns the next size. It skips the races that are `decided`, and adds those that it has bisected to the end.
+    pub(super) fn next(&mut self, decided: &mut Vec<Race>) -> Option<Span> {
+        self.untried.pop().or_else(|| self.in_race(decided))
+    }
+
+    /// Bisects between two neighbours with different results. The least size that fails lies above zero.
+    fn in_race(&self, decided: &mut Vec<Race>) -> Option<Span> {
+        let mut shorter: Option<(Span, Side)> = None;
+        for (size, side) in self.tried.iter().copied() {
+            let least = shorter.map_or(Span::ZERO, |(least, _)| least);
+            let distance = size.saturating_sub(least);
+            match shorter {
+                _ if side == Side::Fails && distance > SHORTEST => return within(least, size, 0),
+                Some((_, other))
+                    if side != Side::Fails && other != side && !decided.contains(&(other, side)) =>
+                {
+                    if distance > self.resolution {
+                        return within(least, size, 0);
+                    }
+                    decided.push((other, side));
+                }
+                _ => {}
+            }
+            shorter = Some((size, side));
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn later_rounds_fill_a_gap_with_falling_spacing() {
+        let size =
+            |nth| within(Span::from_secs(2), Span::from_secs(10), nth).map(|size| size.as_micros() / 1_000);
+        assert_eq!([0, 1, 2, 3].map(size), [6_000, 4_000, 8_000, 3_000].map(Some));
+        assert_eq!(within(Span::from_micros(20), Span::from_micros(40), 0), Some(Span::from_micros(30)));
+        assert_eq!(within(Span::from_micros(20), Span::from_micros(21), 0), None);
+    }
+
+    #[test]
+    fn a_failure_within_a_race_is_found_and_shortened() {
+        let side = |size: Span| match size.as_micros() / 1_000 {
+            ..5_810 => Side::Passes(None),
+            5_810..5_815 => Side::Fails,
+            _ => Side::Passes(Some(LateWrite { store: ProcessId(0), is_claim: false, is_accepted: false })),
+        };
+        let longest = Span::from_secs(40);
+        let mut ends = Ends::new([3, 7, 20].map(Span::from_secs).into(), longest, side(longest), SHORTEST);
+        while let Some(size) = ends.next(&mut Vec::new()) {
+            ends.note(size, side(size));
+        }
+        assert_eq!(ends.tried.last(), Some(&(Span::from_millis(5_810), Side::Fails)));
+    }
+}

@@ -1,0 +1,191 @@
+//! What a sweep has run and found. Every answer about one fault is a view of it.
+
+use document::model::{FaultKind, Scenario, Store};
+use kernel::Span;
+use scenario::{Availability, Data, Judged, Simulation, StepsReached, Unsettled};
+
+use super::Survey;
+use super::job::actions;
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::labels::coverage::{Covered, unreached_step};
+use crate::kit::new_fault::NewFault;
+use crate::kit::violation::{Harm, Violation};
+
+/// A fault with its start, and its settled run.
+#[derive(Clone, Debug)]
+pub(crate) struct Hit {
+    pub(crate) fault: NewFault,
+    pub(crate) role: Role,
+    pub(crate) at: Span,
+    pub(crate) judged: Judged,
+    /// As the query counts it.
+    pub(crate) violation: Option<Violation>,
+    pub(crate) harm: Harm,
+}
+
+impl Hit {
+    /// Returns true if all damage comes from a holder that has sent its own write again.
+    pub(crate) fn only_repeats_write(&self) -> bool {
+        self.judged.assessment.is_unsafe && self.harm < Harm::Unjudged
+    }
+
+    /// Returns true if no data is damaged, but two workers work at once and a store would not stop either.
+    pub(crate) fn is_at_risk(&self, scenario: &Scenario) -> bool {
+        let Judged { verdict, assessment, .. } = &self.judged;
+        let overlaps = verdict.concurrent_work > Span::ZERO || verdict.stale_accepted > 0;
+        assessment.data == Data::Intact && overlaps && scenario.store.iter().any(Store::checks_nothing)
+    }
+
+    /// Returns true if a longer run could still do damage. One that awaits a write or a delivery that has not come in the
+    /// whole second half of its continuation awaits it in vain, for example from a worker that never asks its store again.
+    fn is_open(&self) -> bool {
+        let Judged { assessment, last_write, end, .. } = self.judged;
+        let is_quiet = last_write.is_none_or(|last| last.display_micros() < end.display_micros() / 2);
+        match assessment.unsettled {
+            _ if assessment.is_unsafe => false,
+            Some(Unsettled::StaleHolder | Unsettled::DeliveryWaits | Unsettled::BetweenChecks) => {
+                !is_quiet || self.judged.steps >= Simulation::STEPS_MAX
+            }
+            why => why.is_some(),
+        }
+    }
+
+    /// Of harmless runs, one in which a store rejects a stale write shows most.
+    fn rank(&self, scenario: &Scenario) -> impl Ord + use<> {
+        let is_settled = self.judged.assessment.unsettled.is_none();
+        (self.harm, self.is_at_risk(scenario), is_settled, self.judged.verdict.stale_rejected > 0)
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Record {
+    /// The run with the failure that is sought; of several, the one with the shortest fault.
+    pub(crate) found: Option<Hit>,
+    /// The first of the worst runs, without those whose only damage is a repeated write.
+    pub(crate) worst: Option<Hit>,
+    /// The first of those.
+    pub(crate) repeat: Option<Hit>,
+    /// The first run in which nobody works for the longest time.
+    pub(crate) idlest: Option<Hit>,
+    /// The worst of all runs.
+    pub(crate) availability: Option<Availability>,
+    /// Number of rounds that all faults have had, with all their ends.
+    pub(crate) rounds: usize,
+    /// Number of runs that have neither settled nor done damage.
+    pub(crate) unsettled: u64,
+    /// In the order of the query.
+    pub(super) faults: Vec<Tried>,
+    /// For each worker, the furthest that any run has come.
+    reached: Vec<StepsReached>,
+    has_whole_job: bool,
+}
+
+/// The runs of one fault.
+#[derive(Clone, Debug)]
+pub(super) struct Tried {
+    pub(super) entry: Entry,
+    pub(super) runs: u64,
+    /// The least and the greatest.
+    sizes: Option<(Span, Span)>,
+}
+
+impl Record {
+    pub(super) fn new(survey: &Survey, faults: impl Iterator<Item = Entry>) -> Self {
+        let faults = faults.map(|entry| Tried { entry, runs: 0, sizes: None }).collect();
+        let reached = vec![StepsReached::default(); survey.scenario.worker.len()];
+        Self { faults, reached, has_whole_job: survey.has_whole_job, ..Self::default() }
+    }
+
+    pub(super) fn add(&mut self, fault: usize, hit: &Hit, reached: &[StepsReached], scenario: &Scenario) {
+        let tried = &mut self.faults[fault];
+        tried.runs += 1;
+        tried.sizes = widened(tried.sizes, hit.fault.size().map(|size| (size, size)));
+        for (furthest, now) in self.reached.iter_mut().zip(reached) {
+            furthest.program = furthest.program.max(now.program);
+            furthest.shutdown = furthest.shutdown.max(now.shutdown);
+        }
+        let assessment = hit.judged.assessment;
+        self.unsettled += u64::from(hit.is_open());
+        self.availability = self.availability.max(Some(assessment.availability));
+        let idle = |hit: &Hit| (hit.judged.ends_idle, hit.judged.longest_idle);
+        if self.idlest.as_ref().is_none_or(|known| idle(hit) > idle(known)) {
+            self.idlest = Some(hit.clone());
+        }
+        if hit.only_repeats_write() {
+            self.repeat.get_or_insert_with(|| hit.clone());
+        } else if self.worst.as_ref().is_none_or(|known| hit.rank(scenario) > known.rank(scenario)) {
+            self.worst = Some(hit.clone());
+        }
+    }
+
+    pub(crate) fn runs(&self) -> u64 {
+        self.faults.iter().map(|tried| tried.runs).sum()
+    }
+
+    /// Returns the numbers of faults with and without a run.
+    pub(crate) fn tried_and_untried(&self) -> (usize, usize) {
+        let tried = self.faults.iter().filter(|tried| tried.runs > 0).count();
+        (tried, self.faults.len() - tried)
+    }
+
+    /// Returns true if every fault has had round 0 over the whole job, with all its ends.
+    pub(crate) const fn is_complete(&self) -> bool {
+        self.rounds > 0 && self.has_whole_job
+    }
+
+    /// Returns true if the sweep is complete, and each run has settled without the failure. Nothing else means "none".
+    pub(crate) const fn has_found_none(&self) -> bool {
+        self.is_complete() && self.found.is_none() && self.unsettled == 0
+    }
+
+    /// Returns what several sweeps of one survey have covered together.
+    pub(crate) fn covered_by(records: &[&Self], scenario: &Scenario) -> Covered {
+        let mut covered = Covered {
+            is_complete: records.iter().all(|record| record.is_complete()),
+            unsettled: records.iter().map(|record| record.unsettled).sum(),
+            ..Covered::default()
+        };
+        let faults = || records.iter().flat_map(|record| &record.faults).filter(|tried| tried.runs > 0);
+        for Tried { entry, runs, sizes } in faults() {
+            covered.add_targets(&entry.fault.on);
+            covered.lengths = widened(covered.lengths, *sizes);
+            covered.runs += runs;
+        }
+        // A sweep that has found its failure has stopped early.
+        if records.iter().all(|record| record.found.is_none()) {
+            let shuts_down = faults().any(|tried| tried.entry.fault.form.kind() == FaultKind::Terminate);
+            covered.unreached = unreached(records, scenario, shuts_down);
+        }
+        covered
+    }
+}
+
+/// Names the steps that no run has come to. The first worker with a list of steps stands for all that have it.
+fn unreached(records: &[&Record], scenario: &Scenario, with_shutdown: bool) -> Vec<String> {
+    let mut all = Vec::new();
+    for is_shutdown in [false].into_iter().chain(with_shutdown.then_some(true)) {
+        let (name, workers) = (if is_shutdown { "shutdown" } else { "program" }, &scenario.worker);
+        let list = |nth: usize| if is_shutdown { &workers[nth].shutdown } else { &workers[nth].program };
+        let count = |reached: &StepsReached| if is_shutdown { reached.shutdown } else { reached.program };
+        for nth in (0..workers.len()).filter(|nth| (0..*nth).all(|earlier| list(earlier) != list(*nth))) {
+            let all_reached = records.iter().flat_map(|record| record.reached.iter().enumerate());
+            let furthest = all_reached
+                .filter(|(other, _)| list(*other) == list(nth))
+                .map(|(_, reached)| count(reached))
+                .max();
+            let steps = actions(list(nth).as_deref()).into_iter().enumerate().skip(furthest.unwrap_or(0));
+            all.extend(steps.map(|(index, step)| unreached_step(&workers[nth].name, name, index, step)));
+        }
+    }
+    all
+}
+
+/// Returns the least range that contains both.
+pub(crate) fn widened(one: Option<(Span, Span)>, other: Option<(Span, Span)>) -> Option<(Span, Span)> {
+    match (one, other) {
+        (Some((least, most)), Some((other_least, other_most))) => {
+            Some((least.min(other_least), most.max(other_most)))
+        }
+        _ => one.or(other),
+    }
+}
