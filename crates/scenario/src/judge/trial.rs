@@ -213,6 +213,7 @@ impl Trial {
 
     /// Does the same as [`Trial::settle_with_facts`], but ends as soon as all faults and all workers are over and the run has
     /// settled. The servers' heartbeats from then on would change neither the assessment nor a count of the verdict.
+    /// Workers on a schedule are never over. Their run ends when it has settled and only repeats itself.
     pub fn settle_early(&mut self) -> (Judged, Facts) {
         let end_of = |(fault, planned): (&Fault, &PlannedFault)| {
             let delay = if let Fault::Delay(delay) = fault { delay.extra.0 } else { Span::ZERO };
@@ -273,6 +274,7 @@ impl Trial {
     }
 
     fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
+        let repeats_from = early_from.and_then(|faults_end| self.repeats_from(faults_end));
         if let Some(early) = self.advance_or_end(self.horizon, &mut early_from) {
             return early;
         }
@@ -284,7 +286,9 @@ impl Trial {
         while !is_over && !self.is_spent() {
             // Times that do not depend on a varied duration keep the regions of `kernel::observe` large.
             let longer = self.longer();
-            let latest = if self.now() < longer { longer } else { SimTime::NEVER };
+            let steady_from = repeats_from.map_or(longer, |from| from.min(longer));
+            let latest =
+                [steady_from, longer].into_iter().find(|at| self.now() < *at).unwrap_or(SimTime::NEVER);
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
             if let Some(early) = self.advance_or_end(until, &mut early_from) {
                 (last, facts) = early;
@@ -301,13 +305,39 @@ impl Trial {
             }
             // A lease of a week or more stands for one without expiry.
             let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
-            let is_steady = until >= longer && why.is_none() && !awaits_takeover();
+            let is_steady = until >= steady_from && why.is_none() && !awaits_takeover();
             is_over |= is_at_limit || is_steady;
             further = further.times(3);
         }
         let concurrent_work = last.verdict.concurrent_work;
         let verdict = Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) };
         (Judged { verdict, ..last }, facts)
+    }
+
+    /// Returns the time from which workers that all run on a schedule only repeat themselves, if no clock drifts. After a jump,
+    /// one clock reaches the periods of another within the size of the jump. `faults_end` is in microseconds.
+    fn repeats_from(&self, faults_end: i64) -> Option<SimTime> {
+        /// The one in which the faults end, and two whole ones.
+        const PERIODS: u64 = 3;
+        let Scenario { worker, fault, host, .. } = &*self.scenario;
+        let mut period = Span::ZERO;
+        for worker in worker {
+            period = period.max(worker.every?.0);
+        }
+        let mut further = period.times(PERIODS) + self.scenario.longest_lease();
+        for fault in fault.iter().filter(|fault| fault.enabled()) {
+            match fault {
+                Fault::ClockJump(jump) => further += Span::from_micros(jump.by.0.unsigned_abs()),
+                Fault::ClockDrift(_) => return None,
+                _ => {}
+            }
+        }
+        // Two clocks can be wrong in opposite directions.
+        let offset = host.iter().map(|host| host.wall_offset.0.unsigned_abs()).max().unwrap_or(0);
+        further += Span::from_micros(offset).times(2);
+        let has_true_rates = host.iter().all(|host| host.drift_ppm == 0);
+        let faults_end = Span::from_micros(faults_end.unsigned_abs());
+        (has_true_rates && faults_end < HORIZON_MAX).then(|| SimTime::ZERO + faults_end + further)
     }
 
     fn facts(&self) -> Facts {

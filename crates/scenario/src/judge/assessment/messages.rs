@@ -23,7 +23,7 @@ impl Assessor<'_> {
             let is_kept = |lease: &&&Lease| {
                 lease.beliefs.is_empty()
                     && facts.is_prefetched(lease)
-                    && !self.activity.is_final(lease.worker)
+                    && !self.writes_no_more(lease.worker)
                     && !facts.incidents.iter().any(|start| {
                         start.process == lease.worker
                             && start.what == IncidentKind::Restarted

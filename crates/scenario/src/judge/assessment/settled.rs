@@ -1,6 +1,8 @@
 //! Decides whether a run has settled: whether it has shown all consequences of its faults.
 
-use document::model::{Client, FailureAction, Fault, FaultKind, Lock, Step, Worker, longest_hold, writes_in};
+use document::model::{
+    Client, FailureAction, Fault, FaultKind, GiveUp, Lock, Step, Worker, longest_hold, writes_in,
+};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Assessor;
@@ -180,7 +182,7 @@ impl Assessor<'_> {
             // Two renewals since the last fault show that they come in time.
             let renewed = hold.belief.stops.iter().rev().filter(|stop| stop.put_off.is_none()).nth(2);
             (hold.until.is_none() && hold.lost.is_none())
-                && self.activity.is_final(hold.belief.worker)
+                && self.writes_no_more(hold.belief.worker)
                 && self.is_renewed(hold)
                 && renewed.is_some_and(|stop| {
                     facts.blocks.iter().all(|block| block.until.is_some_and(|until| until < stop.set))
@@ -217,7 +219,40 @@ impl Assessor<'_> {
                 || facts.sent_writes.iter().any(|write| write.worker == process);
             Some(row.state == RowState::Done && !has_begun && last.at > row.at)
         };
-        self.activity.is_final(process) || has_read_that_work_is_done() == Some(true)
+        self.writes_no_more(process) || has_read_that_work_is_done() == Some(true)
+    }
+
+    /// Returns true if a worker has ended, or waits for ever: its store's answer is lost, and it never asks again.
+    pub(super) fn writes_no_more(&self, process: ProcessId) -> bool {
+        /// Time after the last fault within which a store answers the requests that it still has.
+        const BACKLOG: Span = Span::from_secs(10);
+        let Activity { facts, topology, holds, end, .. } = &self.activity;
+        // Without renewals and a stop time, nothing tells a worker of a loss that is long past.
+        let misses_loss = |worker: &Worker| {
+            let client = Client::of(self.scenario, worker);
+            let is_unnoticed = |hold: &Hold<'_>| {
+                hold.belief.worker == process
+                    && hold.belief.ended.is_none()
+                    && hold.lost.is_some_and(|(lost, _)| lost + BACKLOG < *end)
+            };
+            !client.renews && client.give_up == GiveUp::Never && holds.iter().any(is_unnoticed)
+        };
+        let is_patient = |worker: &Worker| {
+            let restarts = worker.on_lock_loss == Some(FailureAction::Restart) && !misses_loss(worker);
+            let starts_again = worker.every.is_some() || restarts;
+            !worker.repeats_writes() && !starts_again && worker.shutdown.is_none()
+        };
+        let is_long_over = |block: &Block| {
+            topology.faults[fault_of(block)].kind != FaultKind::Delay
+                && block.until.is_some_and(|until| until + BACKLOG < *end)
+        };
+        let waits_for_ever = || {
+            facts.store_waits.iter().any(|wait| wait.worker == process && wait.until.is_none())
+                && self.worker(process).is_some_and(is_patient)
+                && facts.blocks.len() == topology.faults.len()
+                && facts.blocks.iter().all(is_long_over)
+        };
+        self.activity.is_final(process) || waits_for_ever()
     }
 
     /// Returns false if the stores have decided as many different writes of the worker's current pass
@@ -313,7 +348,7 @@ impl Assessor<'_> {
                 .iter()
                 .rfind(|last| last.worker == worker)
                 .is_some_and(|last| last.record == hold.belief.record);
-        if (hold.until.is_some() && !is_in_jeopardy) || self.activity.is_final(worker) {
+        if (hold.until.is_some() && !is_in_jeopardy) || self.writes_no_more(worker) {
             return None;
         }
         let has_stores = !self.scenario.store.is_empty();
