@@ -369,7 +369,7 @@ pub(crate) struct SearchArgs {
     /// Maximum number of faults in one run
     #[arg(long, value_name = "K", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=8))]
     pub(crate) faults: u8,
-    /// Kinds of fault to try [default: pause,partition,delay,crash,failover,clock-jump,terminate]
+    /// Kinds of fault to try [default: the faults of `compare`]
     #[arg(long, value_name = "KIND,...", value_delimiter = ',', value_parser = fault_kind)]
     pub(crate) kinds: Vec<FaultKind>,
     /// Maximum number of simulations, including those that reduce the faults

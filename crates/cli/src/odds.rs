@@ -70,7 +70,6 @@ pub(crate) fn report(
 ) -> Result<CommandOutcome> {
     if format == OddsFormat::Json {
         let mut object = report::odds_json(odds, scenario);
-        object["target"] = text::target(scenario, first).into();
         if let Some((time, exposure)) = incidents {
             let incidents = time.incidents(&exposure);
             object["incidents_per_year"] = incidents.per_year_in_all().into();

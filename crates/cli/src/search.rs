@@ -4,7 +4,7 @@ use anyhow::Result;
 use document::model::Scenario;
 use document::text::length;
 use document::{Owner, Path, Problems};
-use explore::{Bounds, Counterexample, CounterexampleSearch, LockFault, SearchAnswer, report};
+use explore::{Bounds, Counterexample, CounterexampleSearch, SearchAnswer, report};
 use scenario::{Tone, simulate};
 
 use crate::CommandOutcome;
@@ -20,9 +20,13 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let wrong = |problems| problems_error(&name, &problems);
     let scenario = document.scenario().map_err(wrong)?;
-    let kinds = if args.kinds.is_empty() { LockFault::KINDS.to_vec() } else { args.kinds.clone() };
-    let bounds = Bounds { faults: usize::from(args.faults), kinds, budget: args.budget };
-    let mut search = CounterexampleSearch::new(&document, bounds).map_err(wrong)?;
+    let (faults, budget) = (usize::from(args.faults), args.budget);
+    let search = if args.kinds.is_empty() {
+        CounterexampleSearch::with_faults_of_table(&document, faults, budget)
+    } else {
+        CounterexampleSearch::new(&document, Bounds { faults, kinds: args.kinds.clone(), budget })
+    };
+    let mut search = search.map_err(wrong)?;
     while finish_round(search.round())? {}
     let answer = search.answer();
     let result = &answer.result;

@@ -67,7 +67,7 @@ pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
 }
 
 /// Returns the process that the varied fault stops.
-pub(super) fn target<'a>(scenario: &'a Scenario, vary: &Vary) -> Option<&'a str> {
+fn target<'a>(scenario: &'a Scenario, vary: &Vary) -> Option<&'a str> {
     let path = Path::parse(&vary.path);
     match scenario.fault.iter().find(|fault| Some(fault.id()) == path.name_of(Owner::Fault))? {
         Fault::Pause(pause) => Some(&pause.on),

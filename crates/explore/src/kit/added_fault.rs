@@ -7,6 +7,7 @@ use kernel::{SimTime, Span};
 
 use super::least_length::Placed;
 use super::new_fault::{Form, NewFault};
+use super::shown_run::lasting_for_start;
 use super::timed_fault::span;
 use super::trial::change;
 use crate::kit::claim::AddedFault;
@@ -48,8 +49,12 @@ impl HolderFault {
         worker: &str,
         fault: HarmfulFault,
     ) -> Vec<ValueChange> {
-        NewFault::new(self.form(), worker, Some(fault.length))
-            .changes(document, fault.at.since(SimTime::ZERO))
+        let at = fault.at.since(SimTime::ZERO);
+        let mut changes = NewFault::new(self.form(), worker, Some(fault.length)).changes(document, at);
+        if let Ok(scenario) = document.scenario() {
+            changes.extend(lasting_for_start(&scenario, at));
+        }
+        changes
     }
 }
 

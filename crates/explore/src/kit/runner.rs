@@ -88,6 +88,7 @@ impl<S: Clone + Send> Search for Task<S> {
             let runner = &mut self.runner;
             (runner.next, runner.spent, runner.limit, runner.is_cut_short) =
                 (0, Work::default(), self.budget, false);
+            runner.steps_beside_budget = 0;
             self.found = self.first.clone();
             self.is_over = (self.body)(runner, &mut self.found).is_ok();
         }
@@ -114,6 +115,9 @@ pub(crate) struct Runner {
     /// Work up to the task's current request, and its limit there.
     pub(crate) spent: Work,
     pub(crate) limit: Work,
+    /// The part of `spent` that was [beside the budget](Runner::beside_budget).
+    pub(crate) steps_beside_budget: u64,
+    pub(crate) is_limit_strict: bool,
     /// Maximum steps of a run that settles.
     pub(crate) run_max: u64,
     /// True if a request was refused for lack of budget.
@@ -147,6 +151,19 @@ impl Runner {
         self.limit = Work { runs: limit.runs.min(end.runs), steps: limit.steps.min(end.steps) };
         let result = part(self)?;
         (self.limit, self.is_cut_short) = (limit, is_cut_short);
+        Ok(result)
+    }
+
+    /// Runs a part of a task whose sweeps have their own budget. The task's limit grows by its steps, unless it is strict.
+    pub(crate) fn beside_budget<T>(&mut self, part: impl FnOnce(&mut Self) -> Step<T>) -> Step<T> {
+        if self.is_limit_strict {
+            return part(self);
+        }
+        let (limit, before) = (self.lift_limit(), self.spent.steps);
+        let result = part(self)?;
+        let steps = self.spent.steps - before;
+        self.limit = limit.plus(Work { runs: 0, steps });
+        self.steps_beside_budget += steps;
         Ok(result)
     }
 

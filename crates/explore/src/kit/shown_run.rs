@@ -21,6 +21,14 @@ pub(crate) fn lasting_until(scenario: &Scenario, end: Span, shows_stuck_lock: bo
     changes
 }
 
+/// Returns the changes with which a fault can start at this time. A job can outlast its scenario.
+pub(crate) fn lasting_for_start(scenario: &Scenario, at: Span) -> Vec<ValueChange> {
+    if at <= scenario.duration.0 {
+        return Vec::new();
+    }
+    lasting_until(scenario, at.rounded_up_to(Span::from_secs(1)), true)
+}
+
 /// Returns the end of the holder's work, if nobody works after it in the lengthened scenario for longer than `longest_idle`.
 ///
 /// A program can stand for work that outlasts the scenario, and have no release after it. A search does not take the time

@@ -22,6 +22,7 @@ pub(crate) enum Violation {
 /// The runs that a search looks for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sought {
+    /// A lost grant counts too, but a sweep goes on after it, because another run can still do damage.
     AnyViolation,
     /// Only unsafe runs, and no lost grant without consequences.
     Damage,
@@ -74,7 +75,7 @@ impl Sought {
     pub(crate) fn is_in(self, hit: &Hit, facts: &Facts, topology: &Topology) -> bool {
         match self {
             Self::AnyViolation | Self::Damage | Self::Duplicates | Self::Failure(Failure::Damage) => {
-                hit.violation.is_some_and(Violation::is_flaw)
+                hit.violation == Some(Violation::Unsafe)
             }
             Self::WorstHarm => matches!(hit.harm, Harm::Unjudged | Harm::Effects),
             Self::OwnRetry => {

@@ -218,7 +218,12 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
     let found = result.found.as_ref();
     let faults = |found: &crate::questions::counterexample::Counterexample| -> Vec<Value> {
         let paths = found.faults.iter().map(|id| Path::table(Owner::Fault, id));
-        paths.filter_map(|path| found.document.at(&path).map(plain)).collect()
+        let mut faults: Vec<Value> = paths.filter_map(|path| found.document.at(&path).map(plain)).collect();
+        // A pause always names its point, also the default.
+        for pause in faults.iter_mut().filter(|fault| fault["kind"] == "pause" && fault["point"].is_null()) {
+            pause["point"] = "before-input".into();
+        }
+        faults
     };
     let runs_with = |availability| {
         result.disruptions.iter().find(|seen| seen.availability == availability).map_or(0, |seen| seen.runs)

@@ -4,8 +4,8 @@ use ::figure::{Drawing, Figure, Files, Options};
 use document::text::count;
 use document::{Document, Problems};
 use explore::{
-    AttackRows, AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, LockFault, LockTable,
-    PlaygroundGoal, RepairSearch, SearchAnswer, StripSearch, UnneededCardSearch,
+    AttackRows, AttemptOutcome, CellSearch, CounterexampleSearch, LockFault, LockTable, PlaygroundGoal,
+    RepairSearch, SearchAnswer, StripSearch, UnneededCardSearch,
 };
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions};
@@ -44,9 +44,8 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         }
         Task::Counterexample { document, faults } => {
             let document = parse(document)?;
-            let bounds =
-                Bounds { faults: *faults, kinds: LockFault::KINDS.to_vec(), budget: COUNTEREXAMPLE_RUNS };
-            let search = CounterexampleSearch::new(&document, bounds).map_err(text)?;
+            let search = CounterexampleSearch::with_faults_of_table(&document, *faults, COUNTEREXAMPLE_RUNS)
+                .map_err(text)?;
             Box::new((search.with_budget(COUNTEREXAMPLE_STEPS), document))
         }
         Task::Repair { document } => Box::new(RepairSearch::new(&parse(document)?).map_err(text)?),

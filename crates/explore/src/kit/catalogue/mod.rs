@@ -73,13 +73,15 @@ pub(crate) struct Entry {
     pub(crate) worker: Option<ProcessId>,
     /// True if the same fault of an equal process stands for this one.
     pub(crate) has_stand_in: bool,
+    /// It starts after the first of these times, and at the latest at the second; `None` for the whole job.
+    pub(crate) starts: Option<(Span, Span)>,
     /// The fault of the document that it varies.
     own: Option<Fault>,
 }
 
 impl Entry {
     const fn new(fault: NewFault, role: Role, target: Option<ProcessId>) -> Self {
-        Self { fault, role, target, worker: None, has_stand_in: false, own: None }
+        Self { fault, role, target, worker: None, has_stand_in: false, starts: None, own: None }
     }
 
     /// Returns the entry with at most this size.

@@ -7,6 +7,9 @@ use serde_json::{Value, json};
 
 use crate::kit::sweep::widened;
 
+/// Most targets that the line names. JSON has them all.
+const NAMED_MAX: usize = 8;
+
 /// The faults that were tried for an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Covered {
@@ -41,11 +44,15 @@ pub(crate) fn unreached_step(worker: &str, list: &str, index: usize, step: &Step
 }
 
 impl Covered {
+    /// Keeps the order of both lists, as far as they agree.
     pub(crate) fn add_targets(&mut self, targets: &[String]) {
+        let mut place = self.targets.len();
         for target in targets {
-            if !self.targets.contains(target) {
-                self.targets.push(target.clone());
+            match self.targets.iter().position(|known| known == target) {
+                Some(known) => place = known,
+                None => self.targets.insert(place, target.clone()),
             }
+            place += 1;
         }
     }
 
@@ -77,7 +84,9 @@ impl Covered {
     pub(crate) fn text(&self) -> String {
         let mut text =
             format!("Covered: {} {}", count(self.runs), if self.runs == 1 { "run" } else { "runs" });
-        if !self.targets.is_empty() {
+        if self.targets.len() > NAMED_MAX {
+            text += &format!(" with one fault of any of {} processes", self.targets.len());
+        } else if !self.targets.is_empty() {
             text += &format!(" with one fault of {}", join_words(&self.targets, "or"));
         }
         match self.lengths.map(|(least, most)| (rounded_length(least), rounded_length(most))) {

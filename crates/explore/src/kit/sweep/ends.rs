@@ -4,16 +4,17 @@
 use kernel::{ProcessId, STEP_MICROS, Span};
 use scenario::facts::{Facts, WriteKind};
 
-use super::moments::{Event, Gap, Kind, Moment, gaps};
+use super::moments::{Gap, Kind, Moment, gaps};
 
 /// Size with which a process is back before anything else happens.
 pub(crate) const SHORTEST: Span = Span::from_micros(STEP_MICROS);
 
 /// Returns the sizes with which a fault from `start` ends between the moments during its longest run, in order. `is_news` tells
-/// the moments that the fault has brought about. Until another worker gets the lock, all others are those of the usual work.
+/// the moments that the fault has brought about.
 ///
-/// Round 0 has the middle of the first gap, and of the gap after the first moment of each kind. Later rounds take other
-/// places, in the gaps after later moments.
+/// Each first moment of its kind begins a phase, in which the run only repeats itself. Round 0 ends the fault in the first
+/// phase, and in each one from the first news on: in the middle of its first gap, which can be a race, and of its widest one.
+/// Later rounds take the other gaps and other places in them.
 pub(super) fn sizes_between(
     during: &[Moment],
     (start, longest): (Span, Span),
@@ -21,25 +22,32 @@ pub(super) fn sizes_between(
     is_news: &dyn Fn(&Kind) -> bool,
 ) -> Vec<Span> {
     let gaps = gaps(during, start, start + longest);
-    let has_news = during.iter().any(|moment| is_news(&moment.kind));
-    // Each kind of moment with the gaps that follow it.
-    let (mut following, mut has_passed_on): (Vec<(Kind, Vec<&Gap>)>, bool) = (Vec::new(), false);
-    for (before, gap) in gaps.iter().zip(gaps.iter().skip(1)) {
-        has_passed_on |= has_news && before.next.iter().any(|kind| kind.what == Event::Grant);
-        for kind in before.next.iter().filter(|kind| has_passed_on || is_news(kind) || round > 0) {
-            match following.iter_mut().find(|(known, _)| known == kind) {
-                Some((_, all)) => all.push(gap),
-                None => following.push((*kind, vec![gap])),
-            }
+    let (mut phases, mut seen): (Vec<Vec<&Gap>>, Vec<Kind>) = (vec![Vec::new()], Vec::new());
+    let mut has_news = round > 0;
+    for gap in &gaps {
+        if let Some(phase) =
+            phases.last_mut().filter(|phase| gap.from < gap.until && (has_news || phase.is_empty()))
+        {
+            phase.push(gap);
         }
+        let first_of_kind: Vec<Kind> = gap.next.iter().copied().filter(|kind| !seen.contains(kind)).collect();
+        has_news |= first_of_kind.iter().any(is_news);
+        if has_news && !first_of_kind.is_empty() {
+            phases.push(Vec::new());
+        }
+        seen.extend(first_of_kind);
+    }
+    let mut chosen: Vec<&Gap> = Vec::new();
+    for phase in phases.iter().filter(|phase| !phase.is_empty()) {
+        chosen.push(phase[round % phase.len()]);
+        // `max_by_key` returns the last one of several.
+        chosen.extend(phase.iter().rev().max_by_key(|gap| gap.width()).filter(|_| round == 0));
     }
     let size = |gap: &Gap| {
         let (least, most) = (gap.from.saturating_sub(start), gap.until.saturating_sub(start));
         within(least, most, round).unwrap_or(most)
     };
-    let first = gaps.iter().find(|gap| gap.from < gap.until);
-    let mut sizes: Vec<Span> =
-        first.into_iter().chain(following.iter().map(|(_, all)| all[round % all.len()])).map(size).collect();
+    let mut sizes: Vec<Span> = chosen.into_iter().map(size).collect();
     sizes.retain(|size| Span::ZERO < *size && *size < longest);
     kernel::order::by_key(&mut sizes, |size| *size);
     sizes.dedup();
@@ -133,17 +141,19 @@ impl Ends {
         for (size, side) in self.tried.iter().copied() {
             let least = shorter.map_or(Span::ZERO, |(least, _)| least);
             let distance = size.saturating_sub(least);
-            match shorter {
-                _ if side == Side::Fails && distance > SHORTEST => return within(least, size, 0),
-                Some((_, other))
-                    if side != Side::Fails && other != side && !decided.contains(&(other, side)) =>
-                {
-                    if distance > self.resolution {
-                        return within(least, size, 0);
-                    }
-                    decided.push((other, side));
+            if side == Side::Fails {
+                // A limit is a whole number of steps, if that fails too.
+                let whole = size.rounded_up_to(SHORTEST);
+                let untried = self.tried.iter().all(|(known, _)| *known != whole).then_some(whole);
+                return if distance > SHORTEST { within(least, size, 0) } else { untried };
+            }
+            if let Some((_, other)) =
+                shorter.filter(|(_, other)| *other != side && !decided.contains(&(*other, side)))
+            {
+                if distance > self.resolution {
+                    return within(least, size, 0);
                 }
-                _ => {}
+                decided.push((other, side));
             }
             shorter = Some((size, side));
         }

@@ -85,7 +85,7 @@ impl Snapshots {
 
     /// Returns `None` if these faults cannot end early.
     fn before_end(&mut self, longest: &[Fault], shorter: &Fault) -> Option<Trial> {
-        let length = shorter.span()?.0;
+        let length = shorter.span().filter(|length| Some(*length) < longest.first().and_then(Fault::span))?.0;
         let last_instant = start_of(shorter) + length.saturating_sub(Span::from_micros(1));
         let known =
             self.longest.take().filter(|(faults, trial)| faults == longest && trial.now() <= last_instant);

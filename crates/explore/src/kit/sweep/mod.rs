@@ -45,15 +45,13 @@ pub(crate) struct Query {
     pub(crate) faults: Vec<Entry>,
     pub(crate) sought: Sought,
     pub(crate) sizes: Sizes,
-    /// First and last start; `None` for the whole job.
-    pub(crate) starts: Option<Steps>,
     pub(crate) budget: Budget,
 }
 
 impl Query {
     /// Asks for any run with the failure.
     pub(crate) const fn new(faults: Vec<Entry>, sought: Sought, budget: Budget) -> Self {
-        Self { faults, sought, sizes: Sizes::All, starts: None, budget }
+        Self { faults, sought, sizes: Sizes::All, budget }
     }
 }
 
@@ -77,7 +75,7 @@ pub(crate) struct Budget {
 
 impl Budget {
     /// Steps with which round 0 of a job of some hours is complete.
-    const STEPS_MAX: u64 = 100_000_000;
+    const STEPS_MAX: u64 = 60_000_000;
 
     /// Round 0, which an answer needs.
     pub(crate) const FIRST_ROUND: Self =
@@ -95,7 +93,8 @@ struct Swept {
     /// As a scenario has it. A restart of all servers has one for each.
     parts: Arc<[Fault]>,
     starts: Arc<[Start]>,
-    /// Starts that no run with the longest size has [proven](kernel::observe).
+    range: Steps,
+    /// The part of that range that no run with the longest size has [proven](kernel::observe).
     cover: Cover,
     /// The races that this round has bisected.
     races: Vec<Race>,
@@ -117,7 +116,6 @@ pub(crate) struct Sweep {
     faults: Vec<Swept>,
     sought: Sought,
     sizes: Sizes,
-    range: Steps,
     budget: Budget,
     upcoming: Option<Case>,
     /// The other starts of this round, the next one last.
@@ -142,23 +140,17 @@ struct Course {
 impl Sweep {
     /// Leaves out the faults that the document does not allow.
     pub(crate) fn new(survey: &Arc<Survey>, query: Query) -> Self {
-        let Query { faults, sought, sizes, starts, budget } = query;
-        let range @ (first, last) = starts.unwrap_or((0, steps(survey.scenario.duration.0)));
+        let Query { faults, sought, sizes, budget } = query;
         let allowed = |entry: Entry| {
             let mut starts = survey.starts(&entry);
-            for start in &mut starts {
-                start.at = start.at.clamp(span(first), span(last));
+            let mut range = (0, steps(survey.scenario.duration.0));
+            if let Some((after, last)) = entry.starts {
+                starts.retain(|start| after < start.at && start.at <= last);
+                range = (steps(after) + 1, steps(last).max(steps(after) + 1));
             }
             let cover = if entry.target.is_some() { Cover::new(range) } else { Cover { gaps: Vec::new() } };
-            Some((
-                Swept {
-                    parts: entry.parts(&survey.calm)?.into(),
-                    starts: starts.into(),
-                    cover,
-                    races: Vec::new(),
-                },
-                entry,
-            ))
+            let parts = entry.parts(&survey.calm)?.into();
+            Some((Swept { parts, starts: starts.into(), range, cover, races: Vec::new() }, entry))
         };
         let (faults, entries): (Vec<Swept>, Vec<Entry>) = faults.into_iter().filter_map(allowed).unzip();
         let mut sweep = Self {
@@ -166,7 +158,6 @@ impl Sweep {
             faults,
             sought,
             sizes,
-            range,
             budget,
             upcoming: None,
             waiting: Vec::new(),
@@ -187,7 +178,20 @@ impl Sweep {
             (found, _) => found.is_some(),
         };
         let has_done_enough = self.record.rounds >= rounds && self.work.reaches(enough);
-        self.upcoming.is_none() || has_answer || has_done_enough || self.work.reaches(most)
+        self.upcoming.is_none()
+            || has_answer
+            || has_done_enough
+            || self.work.reaches(most)
+            || self.is_hopeless()
+    }
+
+    /// Returns true if the budget cannot suffice for round 0, even without any ends. Each fault still gets a run, which
+    /// can show the usual damage.
+    fn is_hopeless(&self) -> bool {
+        let Work { runs, steps } = self.work;
+        let least = || (steps / runs).saturating_mul(runs + self.waiting.len() as u64);
+        let (tried, untried) = self.record.tried_and_untried();
+        self.record.rounds == 0 && tried > 0 && untried == 0 && least() > self.budget.most.steps
     }
 
     /// Runs the next case. Returns `None` if the sweep is over.
@@ -205,7 +209,7 @@ impl Sweep {
     pub(crate) fn proven_starts(&self) -> f64 {
         let count = |(first, last): Steps| (last - first + 1) as f64;
         let open = |fault: &Swept| fault.cover.gaps.iter().copied().map(count).sum::<f64>();
-        self.faults.iter().map(|fault| 1.0 - open(fault) / count(self.range)).sum()
+        self.faults.iter().map(|fault| 1.0 - open(fault) / count(fault.range)).sum()
     }
 
     /// Lets the faults take turns. One whose gaps are used up starts in the middle of the longest time that is not proven.

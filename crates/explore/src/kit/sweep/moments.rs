@@ -41,6 +41,8 @@ pub(super) enum Event {
     },
     Read(ProcessId),
     Send(ProcessId),
+    /// The same write again, for lack of an answer.
+    SendAgain(ProcessId),
     Decision {
         store: ProcessId,
         is_claim: bool,
@@ -68,9 +70,11 @@ impl Event {
     /// Returns the store that takes part in the event.
     pub(super) const fn store(self) -> Option<ProcessId> {
         match self {
-            Self::Read(store) | Self::Send(store) | Self::HeldAt(store) | Self::Decision { store, .. } => {
-                Some(store)
-            }
+            Self::Read(store)
+            | Self::Send(store)
+            | Self::SendAgain(store)
+            | Self::HeldAt(store)
+            | Self::Decision { store, .. } => Some(store),
             _ => None,
         }
     }
@@ -157,7 +161,13 @@ fn of_holds(facts: &Facts, add: &mut Add<'_>) {
 
 fn of_work(facts: &Facts, topology: &Topology, add: &mut Add<'_>) {
     for write in &facts.sent_writes {
-        add(write.at, write.worker, Event::Send(write.store));
+        let wait = facts.store_waits.iter().rfind(|wait| wait.worker == write.worker && wait.from < write.at);
+        let is_again = wait.is_some_and(|wait| wait.until.is_none_or(|until| write.at < until));
+        add(
+            write.at,
+            write.worker,
+            if is_again { Event::SendAgain(write.store) } else { Event::Send(write.store) },
+        );
     }
     for write in &facts.writes {
         let result = match write {
@@ -209,15 +219,13 @@ pub(super) struct Gap {
     pub(super) until: Span,
     /// Kinds of the moments at `until`.
     pub(super) next: Vec<Kind>,
-    /// Numbers of the earlier and of the later gaps between the same kinds of moment.
-    pub(super) earlier_alike: usize,
-    pub(super) later_alike: usize,
+    /// 0 for the first and the last gap between the same kinds of moment. It counts up towards the middle.
+    pub(super) round: usize,
 }
 
 impl Gap {
-    /// Returns 0 for the first and the last gap between the same kinds of moment, and counts up towards the middle.
-    pub(super) fn round(&self) -> usize {
-        self.earlier_alike.min(self.later_alike)
+    pub(super) fn width(&self) -> Span {
+        self.until.saturating_sub(self.from)
     }
 }
 
@@ -235,11 +243,11 @@ pub(super) fn gaps(moments: &[Moment], from: Span, until: Span) -> Vec<Gap> {
             Some((_, alike)) => alike.push(all.len()),
             None => pairs.push((pair, vec![all.len()])),
         }
-        all.push(Gap { from, until: at, next, earlier_alike: 0, later_alike: 0 });
+        all.push(Gap { from, until: at, next, round: 0 });
     }
     for (_, alike) in pairs {
         for (nth, index) in alike.iter().enumerate() {
-            (all[*index].earlier_alike, all[*index].later_alike) = (nth, alike.len() - 1 - nth);
+            all[*index].round = nth.min(alike.len() - 1 - nth);
         }
     }
     all

@@ -2,7 +2,7 @@
 
 use document::model::{FaultKind, Scenario, Store};
 use kernel::Span;
-use scenario::{Availability, Data, Judged, Simulation, StepsReached, Unsettled};
+use scenario::{Data, Judged, Simulation, StepsReached, Unsettled};
 
 use super::Survey;
 use super::job::actions;
@@ -50,10 +50,15 @@ impl Hit {
         }
     }
 
+    /// Returns what the run means for the data. The greater value is the worse one.
+    pub(crate) fn badness(&self, scenario: &Scenario) -> (Harm, bool) {
+        (self.harm, self.is_at_risk(scenario))
+    }
+
     /// Of harmless runs, one in which a store rejects a stale write shows most.
     fn rank(&self, scenario: &Scenario) -> impl Ord + use<> {
         let is_settled = self.judged.assessment.unsettled.is_none();
-        (self.harm, self.is_at_risk(scenario), is_settled, self.judged.verdict.stale_rejected > 0)
+        (self.badness(scenario), is_settled, self.judged.verdict.stale_rejected > 0)
     }
 }
 
@@ -67,8 +72,8 @@ pub(crate) struct Record {
     pub(crate) repeat: Option<Hit>,
     /// The first run in which nobody works for the longest time.
     pub(crate) idlest: Option<Hit>,
-    /// The worst of all runs.
-    pub(crate) availability: Option<Availability>,
+    /// The same among the runs with the worst availability.
+    pub(crate) least_available: Option<Hit>,
     /// Number of rounds that all faults have had, with all their ends.
     pub(crate) rounds: usize,
     /// Number of runs that have neither settled nor done damage.
@@ -104,12 +109,14 @@ impl Record {
             furthest.program = furthest.program.max(now.program);
             furthest.shutdown = furthest.shutdown.max(now.shutdown);
         }
-        let assessment = hit.judged.assessment;
         self.unsettled += u64::from(hit.is_open());
-        self.availability = self.availability.max(Some(assessment.availability));
         let idle = |hit: &Hit| (hit.judged.ends_idle, hit.judged.longest_idle);
         if self.idlest.as_ref().is_none_or(|known| idle(hit) > idle(known)) {
             self.idlest = Some(hit.clone());
+        }
+        let loss = |hit: &Hit| (hit.judged.assessment.availability, idle(hit));
+        if self.least_available.as_ref().is_none_or(|known| loss(hit) > loss(known)) {
+            self.least_available = Some(hit.clone());
         }
         if hit.only_repeats_write() {
             self.repeat.get_or_insert_with(|| hit.clone());
@@ -120,6 +127,10 @@ impl Record {
 
     pub(crate) fn runs(&self) -> u64 {
         self.faults.iter().map(|tried| tried.runs).sum()
+    }
+
+    pub(crate) fn is_about_holder(&self) -> bool {
+        self.faults.iter().all(|tried| tried.entry.role == Role::Holder)
     }
 
     /// Returns the numbers of faults with and without a run.
@@ -146,7 +157,9 @@ impl Record {
             ..Covered::default()
         };
         let faults = || records.iter().flat_map(|record| &record.faults).filter(|tried| tried.runs > 0);
-        for Tried { entry, runs, sizes } in faults() {
+        let mut in_order: Vec<&Tried> = faults().collect();
+        kernel::order::by_key(&mut in_order, |tried| (tried.entry.role as usize, tried.entry.target));
+        for Tried { entry, runs, sizes } in in_order {
             covered.add_targets(&entry.fault.on);
             covered.lengths = widened(covered.lengths, *sizes);
             covered.runs += runs;

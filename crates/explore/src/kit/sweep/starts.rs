@@ -1,7 +1,6 @@
 //! The starts of a fault: in the gaps between the moments of its target in the run without it.
 
-use std::cmp::Reverse;
-
+use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
 
@@ -9,6 +8,7 @@ use super::Survey;
 use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
 use crate::kit::catalogue::{Entry, Inputs, Role};
 use crate::kit::new_fault::Form;
+use crate::kit::timed_fault::is_whole;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Start {
@@ -17,38 +17,59 @@ pub(crate) struct Start {
 }
 
 impl Survey {
-    /// Returns the starts of a fault, round by round, and within a round the widest gap first.
+    /// Returns the starts of a fault, round by round. The widest gap comes first, because its run is the easiest to read.
+    /// The starts just before a write follow, because no check can come after them, and then the others in order of time.
     ///
     /// Round 0 has the first and the last gap between each two kinds of moment, and later rounds work inwards. A fault
     /// starts at the beginning of a gap, where it has the most time to take effect before the next moment. One round later,
     /// it starts at the end, where the last renewal is oldest. A fault that holds back a message starts only at the end.
+    /// A worker that is interrupted gets both at once, because it can await an answer at the beginning and work at the end.
+    /// So do the servers before a grant, which takes them several messages.
     pub(crate) fn starts(&self, entry: &Entry) -> Vec<Start> {
         let Some(target) = entry.target else { return vec![Start { at: Span::ZERO, round: 0 }] };
         let own: Vec<Moment> =
             self.moments.iter().copied().filter(|moment| self.concerns(entry, moment.kind)).collect();
         let mut gaps = gaps(&own, Span::ZERO, self.scenario.duration.0);
         // Nothing follows the last gap, however wide it is.
-        kernel::order::by_key(&mut gaps, |gap| {
-            (gap.next.is_empty(), Reverse(gap.until.saturating_sub(gap.from)))
-        });
+        let widest = (0..gaps.len())
+            .rev()
+            .max_by_key(|nth| (!gaps[*nth].next.is_empty(), gaps[*nth].round == 0, gaps[*nth].width()));
+        gaps[..widest.map_or(0, |widest| widest + 1)].rotate_right(usize::from(widest.is_some()));
         let (inputs, mut all) = (&self.inputs[target.index()], Vec::new());
+        let interrupts =
+            matches!(entry.fault.form.kind(), FaultKind::Pause | FaultKind::Suspend | FaultKind::Terminate);
+        let interrupts_worker = interrupts && entry.worker.is_some();
+        let mut before_writes = Vec::new();
         for gap in gaps {
-            let round = gap.round();
-            let end = inputs.just_before(SimTime::ZERO + gap.until);
-            let end = if end > gap.from { end } else { gap.until };
+            let round = gap.round;
+            let rounder = inputs.just_before(SimTime::ZERO + gap.until);
+            let end = if is_whole(gap.until) || rounder <= gap.from { gap.until } else { rounder };
+            if gap.round == 0 && gap.next.iter().any(|kind| matches!(kind.what, Event::Send(_))) {
+                before_writes.push(end);
+            }
             match sends_message(entry.fault.form, &gap) {
                 Some(true) => all.push(Start { at: end, round }),
                 Some(false) => {}
                 None => {
                     let beginning = inputs.just_after(SimTime::ZERO + gap.from).min(end);
-                    all.push(Start { at: beginning, round });
-                    if end != beginning {
-                        all.push(Start { at: end, round: round + 1 });
+                    let is_granting = matches!(entry.role, Role::Server | Role::Servers)
+                        && gap.next.iter().any(|kind| kind.what == Event::Grant);
+                    let (first, second, delay) = if interrupts_worker || is_granting {
+                        (end, beginning, 0)
+                    } else {
+                        (beginning, end, 1)
+                    };
+                    all.push(Start { at: first, round });
+                    if second != first {
+                        all.push(Start { at: second, round: round + delay });
                     }
                 }
             }
         }
-        kernel::order::by_key(&mut all, |start| start.round);
+        let first = all.first().map(|start| start.at);
+        kernel::order::by_key(&mut all, |start| {
+            (start.round, Some(start.at) != first, !before_writes.contains(&start.at))
+        });
         all
     }
 
@@ -86,7 +107,7 @@ fn sends_message(form: Form, gap: &Gap) -> Option<bool> {
 pub(crate) fn beside_moments(run: &Run, process: ProcessId) -> Vec<Span> {
     let (inputs, end) = (Inputs::of(run, process), run.end());
     let mut gaps = gaps(&moments(&run.facts, &run.topology, end), Span::ZERO, end.since(SimTime::ZERO));
-    kernel::order::by_key(&mut gaps, Gap::round);
+    kernel::order::by_key(&mut gaps, |gap| gap.round);
     let both_ends = |gap: &Gap| {
         [inputs.just_after(SimTime::ZERO + gap.from), inputs.just_before(SimTime::ZERO + gap.until)]
     };

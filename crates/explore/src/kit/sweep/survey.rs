@@ -10,12 +10,10 @@ use super::ends::SHORTEST;
 use super::job::whole_job;
 use super::moments::{Kind, Moment, kinds, moments};
 use crate::kit::catalogue::{Entry, Inputs, Lengths, Role, catalogue, own_entries};
-use crate::kit::cover::Steps;
 use crate::kit::new_fault::NewFault;
 use crate::kit::outcome::gets_work_done;
 use crate::kit::runner::Work;
 use crate::kit::shown_run::lasting_until;
-use crate::kit::timed_fault::steps;
 use crate::kit::trial::changed;
 
 /// What all sweeps of one document share.
@@ -33,8 +31,8 @@ pub(crate) struct Survey {
     /// True if a worker gets a lock, or if none asks for one.
     pub(crate) is_granted: bool,
     pub(crate) gets_work_done: bool,
-    /// First and last step of the first hold. It ends with its lease, or with the grant to another worker.
-    pub(crate) first_hold: Steps,
+    /// The first hold, and those of other workers that begin during it.
+    pub(crate) first_holds: Vec<Hold>,
     /// False if the job is too long for a run, so that no fault starts in its last part.
     pub(super) has_whole_job: bool,
     /// Those within the duration.
@@ -49,6 +47,14 @@ pub(crate) struct Survey {
     pub(super) doing_the_job: Vec<ProcessId>,
     /// Half of the least time between two moments, and at most a step.
     pub(super) resolution: Span,
+}
+
+/// The time after a worker has learned of its grant, up to its release or the end of its lease.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Hold {
+    pub(crate) worker: ProcessId,
+    pub(crate) from: Span,
+    pub(crate) until: Span,
 }
 
 impl Survey {
@@ -95,7 +101,7 @@ impl Survey {
         let mut survey = Self {
             is_granted: !settled.beliefs.is_empty() || run.scenario.locks().is_empty(),
             gets_work_done: gets_work_done(&run.scenario, &judged, &settled),
-            first_hold: first_hold(&run),
+            first_holds: first_holds(&run),
             has_whole_job: !job.is_cut_short && run.stopped_at.is_none(),
             moments: Vec::new(),
             usual_kinds: Vec::new(),
@@ -155,19 +161,22 @@ pub(crate) fn calm(document: &Document) -> Document {
     subject
 }
 
-fn first_hold(run: &scenario::Run) -> Steps {
-    let step = |at: SimTime| steps(at.since(SimTime::ZERO));
-    let Some(hold) = run.facts.beliefs.first() else { return (0, step(run.end())) };
-    let freed = run.facts.lease_of(hold).and_then(|lease| lease.ended);
-    let end = match (hold.ended, freed) {
-        (Some((released, _)), Some((_, Ending::Released)) | None) => released,
-        (_, Some((freed, _))) => freed,
-        (None, None) => run.end(),
-    };
-    let next =
-        run.facts.beliefs.iter().find(|next| next.worker != hold.worker && step(next.from) > step(hold.from));
-    let first = step(hold.from) + 1;
-    (first, step(next.map_or(end, |next| end.min(next.from))).saturating_sub(1).max(first))
+fn first_holds(run: &scenario::Run) -> Vec<Hold> {
+    let mut all: Vec<Hold> = Vec::new();
+    for belief in &run.facts.beliefs {
+        // A holder that stops without a release keeps the lock until its lease ends.
+        let end = match (belief.ended, run.facts.lease_of(belief).and_then(|lease| lease.ended)) {
+            (Some((released, _)), Some((_, Ending::Released)) | None) => released,
+            (_, Some((freed, _))) => freed,
+            (None, None) => run.end(),
+        };
+        let (from, until) = (belief.from.since(SimTime::ZERO), end.since(SimTime::ZERO));
+        let is_new = all.iter().all(|known| known.worker != belief.worker);
+        if is_new && all.first().is_none_or(|first| from < first.until) {
+            all.push(Hold { worker: belief.worker, from, until });
+        }
+    }
+    all
 }
 
 /// Workers are equal if they differ only in their names and starts, and no host or link has settings of its own.

@@ -43,7 +43,7 @@ pub use self::result::{
 };
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::{rounded_up, roundest};
-use crate::kit::catalogue::{Entry, RESTART, Role};
+use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::limits;
 use crate::kit::labels::instruction::instruction;
@@ -57,7 +57,7 @@ use crate::kit::violation::{Sought, Violation};
 /// Limits of a search for counterexamples.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Bounds {
-    /// Maximum number of faults in one run. The same fault of all servers at once counts as one.
+    /// Maximum number of faults in one run.
     pub faults: usize,
     pub kinds: Vec<FaultKind>,
     /// Maximum number of simulations, including those that reduce the faults.
@@ -88,9 +88,12 @@ fn in_combinations(entry: &Entry, survey: &Survey) -> Vec<Entry> {
     survey.lengths.all().into_iter().chain(restart).map(|size| entry.clone().at_most(size)).collect()
 }
 
-/// Returns a sweep for each kind of fault. Those of the stores have their own, so that a repeated write is seen early.
+/// Returns a sweep for each kind of fault: those of the holder, then those of the other processes, and then those of the
+/// stores, which show a repeated write at once.
 fn sweeps(survey: &Arc<Survey>, faults: Vec<Entry>, sought: Sought, budget: Budget) -> Vec<Sweep> {
-    let group = |entry: &Entry| (entry.role == Role::Store, entry.fault.form.kind() as usize);
+    let group = |entry: &Entry| {
+        (entry.role != Role::Holder, entry.role == Role::Store, entry.fault.form.kind() as usize)
+    };
     let mut faults = faults;
     kernel::order::by_key(&mut faults, group);
     let of_group = |same: &[Entry]| Sweep::new(survey, Query::new(same.to_vec(), sought, budget));
@@ -148,6 +151,22 @@ impl CounterexampleSearch {
     /// # Errors
     /// If the document is invalid, or if the bounds allow no fault.
     pub fn new(document: &Document, bounds: Bounds) -> Result<Self, Problems> {
+        Self::start(
+            document,
+            bounds,
+            Sought::AnyViolation,
+            &|entry| entry.role != Role::Servers,
+            Budget::ENDLESS,
+        )
+    }
+
+    /// Starts a search with the faults of a [`LockTable`](crate::LockTable): at most this number in a run, in `budget`
+    /// simulations. As there, a restart or a clock jump of all servers counts as one.
+    ///
+    /// # Errors
+    /// If the document is invalid, or if one of the numbers is zero.
+    pub fn with_faults_of_table(document: &Document, faults: usize, budget: u64) -> Result<Self, Problems> {
+        let bounds = Bounds { faults, kinds: KINDS.to_vec(), budget };
         Self::start(document, bounds, Sought::AnyViolation, &|_| true, Budget::ENDLESS)
     }
 
@@ -375,6 +394,15 @@ impl CounterexampleSearch {
         self.to_reduce.as_ref().or(self.reduced.as_ref())
     }
 
+    /// After a lost grant, the sweeps complete round 0, in which a fault can also do damage.
+    fn has_greatest_violation(&self) -> bool {
+        match self.found().map(|found| found.goal) {
+            Some(Violation::Unsafe) => true,
+            Some(Violation::LostGrant) => !self.plan.awaits_first_round(),
+            Some(Violation::RepeatedWrite) | None => false,
+        }
+    }
+
     /// Divides the rest of the budget among the next tasks.
     fn begin_round(&mut self) -> Result<(), SearchEnd> {
         let runs = self.budget.runs - self.spent.runs;
@@ -385,7 +413,7 @@ impl CounterexampleSearch {
             return Err(SearchEnd::Steps);
         } else if let Some(found) = self.to_reduce.take() {
             vec![(Task::Shrink(Box::new(found)), runs)]
-        } else if self.found().is_some_and(|found| found.goal.is_flaw()) {
+        } else if self.has_greatest_violation() {
             Vec::new()
         } else {
             let affordable = steps.div_ceil((self.spent.steps / self.spent.runs.max(1)).max(1));

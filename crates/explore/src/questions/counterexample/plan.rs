@@ -39,7 +39,11 @@ impl Plan {
     /// Number of starts of another fault in a combination, for each choice.
     const STARTS: usize = 6;
     /// Least and most simulations of a sweep before the next one has its turn. Its turns grow with its runs.
-    const TURN: (u64, u64) = (8, 256);
+    const TURN: (u64, u64) = (4, 256);
+    /// Factor for the turns of the holder's faults. They are the likeliest, and the easiest to understand.
+    const HOLDER_FIRST: u64 = 6;
+    /// Simulations that the first sweep has before the others begin. It is that of the holder's pause, if that is allowed.
+    const HEAD_START: u64 = 64;
     /// Number of starts of faults that strike several processes at once.
     const COMMON_STARTS: usize = 20;
     /// Maximum number of tasks in a round. It does not depend on the machine, because the answer would.
@@ -57,6 +61,10 @@ impl Plan {
         self.sweeps.iter().flatten()
     }
 
+    pub(super) fn awaits_first_round(&self) -> bool {
+        self.sweeps().any(is_in_first_round)
+    }
+
     /// Returns the tasks of the next round, each with its number of runs: at most `runs` in all.
     pub(super) fn tasks(&mut self, mut runs: u64, prefers_combinations: bool) -> Vec<(Task, u64)> {
         if prefers_combinations || self.sweeps().all(Sweep::is_over) {
@@ -72,22 +80,33 @@ impl Plan {
             }
         }
         // No sweep gets further rounds while another lacks its first one.
-        let is_begun = |sweep: &Sweep| !sweep.is_over() && sweep.record.rounds == 0;
-        let awaits_first_round = self.sweeps().any(is_begun);
+        let awaits_first_round = self.awaits_first_round();
+        let share = |sweep: &Sweep| if sweep.record.is_about_holder() { Self::HOLDER_FIRST } else { 1 };
         let mut order: Vec<usize> = (0..self.sweeps.len()).collect();
-        kernel::order::by_key(&mut order, |index| self.sweeps[*index].as_ref().map(|sweep| sweep.work.runs));
+        kernel::order::by_key(&mut order, |index| {
+            self.sweeps[*index].as_ref().map(|sweep| sweep.work.runs / share(sweep))
+        });
+        if self
+            .sweeps()
+            .next()
+            .is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START)
+        {
+            order = vec![0];
+        }
         let mut tasks = Vec::new();
         for index in order {
             let has_turn = |sweep: &mut Sweep| {
-                runs > 0 && if awaits_first_round { is_begun(sweep) } else { !sweep.is_over() }
+                runs > 0 && if awaits_first_round { is_in_first_round(sweep) } else { !sweep.is_over() }
             };
             if let Some(sweep) = self.sweeps[index].take_if(has_turn) {
-                let turn = (sweep.work.runs / 2).clamp(Self::TURN.0, Self::TURN.1).min(runs);
+                let turn = (sweep.work.runs / 2).clamp(Self::TURN.0 * share(&sweep), Self::TURN.1).min(runs);
                 runs -= turn;
-                tasks.push((Task::Sweep(index, Box::new(sweep)), turn));
+                tasks.push((index, sweep, turn));
             }
         }
-        tasks
+        // Of two faults that one round finds, the earlier sweep's counts.
+        kernel::order::by_key(&mut tasks, |(index, ..)| *index);
+        tasks.into_iter().map(|(index, sweep, turn)| (Task::Sweep(index, Box::new(sweep)), turn)).collect()
     }
 
     /// Takes a sweep back after its turn.
@@ -156,4 +175,8 @@ impl Plan {
 fn is_like(one: &Entry, other: &Entry) -> bool {
     let is_same_group = one.role == other.role || (one.role.is_worker() && other.role.is_worker());
     is_same_group && (one.fault.form, one.fault.length) == (other.fault.form, other.fault.length)
+}
+
+fn is_in_first_round(sweep: &Sweep) -> bool {
+    !sweep.is_over() && sweep.record.rounds == 0
 }

@@ -293,13 +293,12 @@ impl Attempt<'_> {
             failing += usize::from(other.map_or(!runner.is_spent(), |other| failure.occurs_in(&other)));
         }
         // Another duration also moves the renewals, so the starts that have failed before do not stand for all.
-        let mut depends_on_start = false;
-        if removes && duration.is_some() && candidate.can_be_luck(goal) {
-            let limit = runner.lift_limit();
-            depends_on_start = failing > 0
-                || fails_at_another_start(runner, goal, &|| self.fixed(&goal.document, duration))?;
-            runner.limit = limit;
-        }
+        let fixed = || self.fixed(&goal.document, duration);
+        let depends_on_start = removes
+            && duration.is_some()
+            && candidate.can_be_luck(goal)
+            && (failing > 0
+                || runner.beside_budget(|runner| fails_at_another_start(runner, goal, &fixed))?);
         let overlaps = removes
             && failure == Failure::Damage
             && after.verdict.concurrent_work > Span::ZERO

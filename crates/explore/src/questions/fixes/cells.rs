@@ -11,6 +11,7 @@ use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::runner::{Runner, Step};
+use crate::kit::sweep::Record;
 use crate::kit::trial::{remedied, scenario_with};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
 
@@ -61,6 +62,8 @@ pub(super) struct Remedied {
     document: Option<Document>,
     /// The first cell that needs it computes it.
     lock: OnceLock<Option<OwnLock>>,
+    /// The pauses of the workers, if they were swept before their column.
+    pauses: OnceLock<Arc<Record>>,
 }
 
 /// The result of the search for one cell.
@@ -79,7 +82,7 @@ impl Remedied {
             Some(fix) => remedied(&subject.document, &fix.changes),
             None => Some(subject.document.clone()),
         };
-        Self { document, lock: OnceLock::new() }
+        Self { document, lock: OnceLock::new(), pauses: OnceLock::new() }
     }
 
     pub(super) fn scenario(&self) -> Option<Scenario> {
@@ -92,6 +95,13 @@ impl Remedied {
 
     fn lock(&self) -> Option<&OwnLock> {
         self.lock.get_or_init(|| OwnLock::of(self.document.as_ref()?)).as_ref()
+    }
+
+    /// Returns true if a pause of a worker does damage. The column for pauses continues from these runs.
+    pub(super) fn fails_with_paused_worker(&self, runner: &mut Runner) -> Step<bool> {
+        let Some(lock) = self.lock() else { return Ok(false) };
+        let record = lock.under_pauses_of_workers(runner)?;
+        Ok(self.pauses.get_or_init(|| record).found.is_some())
     }
 
     pub(super) fn search(
@@ -107,7 +117,7 @@ impl Remedied {
             FixColumn::ThisRun => this_run(runner, goal, fix)?,
             FixColumn::OwnFault => self.own_fault(runner, goal, fix)?,
             FixColumn::Fault(fault) => {
-                of_shown(self.lock().map_or(Ok(None), |lock| lock.under(runner, fault))?)
+                of_shown(self.lock().map_or(Ok(None), |lock| lock.under(runner, fault, self.pauses.get()))?)
             }
             FixColumn::OwnRetry => {
                 of_shown(self.lock().map_or(Ok(None), |lock| lock.under_own_retry(runner))?)
@@ -234,7 +244,7 @@ impl Cells {
                 fix.claims.extend(cell.claims.iter().cloned());
             }
             if cell.failure == Failure::Damage {
-                fix.limit = fix.limit.or(cell.reach);
+                fix.limit = fix.limit.or(cell.reach.map(|reach| reach.length));
             }
         }
         for run in kept {

@@ -2,13 +2,17 @@
 
 use document::ValueChange;
 use document::model::FaultKind;
+use kernel::Span;
+use scenario::Trial;
 
 use super::goal::{Subject, failures};
 use super::labels::NO_FAULT;
 use super::variations::Range;
-use crate::kit::catalogue::{KINDS, Role};
+use crate::kit::catalogue::{KINDS, Lengths, Role};
 use crate::kit::labels::faults;
-use crate::kit::new_fault::faults_of;
+use crate::kit::new_fault::{NewFault, faults_of};
+use crate::kit::shown_run::lasting_for_start;
+use crate::kit::trial::scenario_with;
 use crate::kit::violation::Sought;
 use crate::questions::counterexample::{CounterexampleSearch, SingleFault};
 
@@ -17,10 +21,11 @@ const PAUSE_RUNS: u64 = 200;
 
 /// Starts the search with the faults of the table. Beside a failure, it tries only pauses. Returns `None` if the document
 /// allows no fault.
-pub(super) fn search(subject: &Subject, sought: Sought, steps: u64) -> Option<CounterexampleSearch> {
+pub(super) fn search(subject: &Subject, steps: u64) -> Option<CounterexampleSearch> {
     let has_failure = !failures(subject, &subject.written?).is_empty();
     let faults = if has_failure { (&[FaultKind::Pause][..], PAUSE_RUNS) } else { (&KINDS[..], u64::MAX) };
-    let search = CounterexampleSearch::for_one_fault(&subject.document, faults, sought, &|_| true);
+    let search =
+        CounterexampleSearch::for_one_fault(&subject.document, faults, Sought::AnyViolation, &|_| true);
     Some(search.ok()?.with_budget(steps))
 }
 
@@ -47,9 +52,10 @@ impl Exposure {
         };
         if fault.other_side.is_empty() && fault.on.len() > 1 {
             let condition = faults::clause(fault, Role::Servers);
-            return Some(Self { condition, changes: faults_of(document), has_fault: true, range: None });
+            let changes = [lasting_for_start(&subject.scenario, *at), faults_of(document)].concat();
+            return Some(Self { condition, changes, has_fault: true, range: None });
         }
-        let range = Range::of_added(subject, fault, *at)?;
+        let range = Range::of_added(subject, &past_the_race(subject, fault, *at), *at)?;
         let start = range.added_start()?;
         Some(Self {
             condition: range.condition(start),
@@ -58,4 +64,23 @@ impl Exposure {
             range: Some(range),
         })
     }
+}
+
+/// Returns a fault with its usual length if only that lets a stale write arrive after one of the successor. With the shortest
+/// fault it can arrive before. A version check then rejects the successor, and would seem to be no remedy.
+fn past_the_race(subject: &Subject, shortest: &NewFault, at: Span) -> NewFault {
+    let overwrites = |fault: &NewFault| {
+        let changes =
+            [lasting_for_start(&subject.scenario, at), fault.changes(&subject.document, at)].concat();
+        let scenario = scenario_with(&subject.document, &changes);
+        scenario.is_some_and(|scenario| Trial::new(&scenario).settle().verdict.corrupting > 0)
+    };
+    let usual = Lengths::of(&subject.scenario).long;
+    if shortest.has_ends() && shortest.size() < Some(usual) && !overwrites(shortest) {
+        let longer = shortest.resized(usual);
+        if overwrites(&longer) {
+            return longer;
+        }
+    }
+    shortest.clone()
 }

@@ -43,6 +43,12 @@ pub(super) fn resized(faults: &[&Fault], is_larger: bool) -> String {
     format!("{} {} {word}", join_words(&nouns, "and"), if nouns.len() == 1 { "is" } else { "are" })
 }
 
+/// Returns a clause about faults, each with its start, that have one end.
+pub(super) fn end_together(faults: &[(&Fault, Span)], end: Span) -> String {
+    let nouns: Vec<String> = faults.iter().map(|(fault, _)| noun(fault)).collect();
+    format!("{} end at {}", join_words(&nouns, "and"), exact_time(end))
+}
+
 /// Returns a clause about a fault with another start.
 pub(super) fn starts_at(fault: &Fault, at: Span) -> String {
     format!("{} starts at {}", noun(fault), exact_time(at))

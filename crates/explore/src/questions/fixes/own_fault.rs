@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use document::limits::DELAY_MAX;
-use document::model::{Fault, Scenario};
+use document::model::{At, Fault, Scenario};
 use document::remedies::Aim;
 use document::{Document, FaultKey, Path, SignedDur, ValueChange};
 use kernel::Span;
+use scenario::{Judged, Trial};
 
 use super::goal::Goal;
-use super::labels::{lasts, resized, starts_at};
+use super::labels::{end_together, lasts, resized, starts_at};
 use super::table::{CellResult, FixCell};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
@@ -19,7 +20,7 @@ use crate::kit::labels::coverage::Covered;
 use crate::kit::new_fault::Form;
 use crate::kit::remedy_set::has_searched_duration;
 use crate::kit::runner::{Runner, Step};
-use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey};
+use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey, lengths_between_moments};
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed, scenario_with};
 use crate::kit::violation::Sought;
@@ -129,7 +130,8 @@ impl<'a> Repaired<'a> {
         Ok(FixCell { covered: Covered::together(&covered), ..cell })
     }
 
-    /// Returns the cell of the run in which all faults outlast the durations of the scenario; `None` if none has a size.
+    /// Returns the cell of the run in which all faults outlast the durations of the scenario; `None` if none has a size. If that
+    /// holds, they also end together.
     fn with_larger_faults(&self, runner: &mut Runner, faults: &[&Fault]) -> Step<Option<FixCell>> {
         let lengths = Lengths::of(&self.scenario);
         let larger = |fault: &Fault| Some(with_size(fault, outlasting(size_of(fault)?, &lengths)));
@@ -140,9 +142,48 @@ impl<'a> Repaired<'a> {
         }
         runner.lift_limit();
         let judged = runner.settle(&|| scenario_with(&self.document, &changes))?;
-        let changes = [self.goal.run.changes.clone(), changes].concat();
-        Ok(judged
-            .map(|judged| FixCell::of_run(self.goal.run.failure, resized(&faults, true), changes, judged)))
+        let larger = judged.map(|judged| self.cell_of(resized(&faults, true), &changes, judged));
+        if larger.as_ref().is_some_and(|cell| cell.result != CellResult::Fails) {
+            return Ok(self.ending_together(runner, &faults, &changes)?.or(larger));
+        }
+        Ok(larger)
+    }
+
+    /// Ends several faults at one instant, between the moments of the run in which they are `larger`. Returns a cell that fails.
+    fn ending_together(
+        &self,
+        runner: &mut Runner,
+        faults: &[&Fault],
+        larger: &[ValueChange],
+    ) -> Step<Option<FixCell>> {
+        let start_of = |fault: &Fault| {
+            if let (At::Instant(at), Some(_)) = (fault.at(), fault.span()) { Some(at.0) } else { None }
+        };
+        let timed: Vec<(&Fault, Span)> =
+            faults.iter().filter_map(|fault| Some((*fault, start_of(fault)?))).collect();
+        let Some(last_start) = timed.iter().map(|(_, at)| *at).max().filter(|_| timed.len() > 1) else {
+            return Ok(None);
+        };
+        let lengths = runner.ask(&|| {
+            let scenario = scenario_with(&self.document, larger)?;
+            let longest = scenario.fault.iter().filter_map(Fault::span).max()?.0;
+            Some(lengths_between_moments(Trial::new(&scenario), last_start, longest))
+        })?;
+        for length in lengths.unwrap_or_default() {
+            let ending =
+                |(fault, at): &(&Fault, Span)| with_length(fault, (last_start + length).saturating_sub(*at));
+            let changes: Vec<ValueChange> = timed.iter().map(ending).collect();
+            let Some(judged) = runner.settle(&|| scenario_with(&self.document, &changes))? else { continue };
+            let cell = self.cell_of(end_together(&timed, last_start + length), &changes, judged);
+            if cell.result == CellResult::Fails {
+                return Ok(Some(cell));
+            }
+        }
+        Ok(None)
+    }
+
+    fn cell_of(&self, condition: String, changes: &[ValueChange], judged: Judged) -> FixCell {
+        FixCell::of_run(self.goal.run.failure, condition, [&self.goal.run.changes, changes].concat(), judged)
     }
 
     /// Returns the cell for the run that a sweep has found, if the document with its fault confirms it.
@@ -158,8 +199,7 @@ impl<'a> Repaired<'a> {
         // A fault that was found is not dropped for lack of the run that confirms it.
         runner.lift_limit();
         let Some(judged) = runner.settle(&|| scenario_with(&self.document, &own))? else { return Ok(None) };
-        let changes = [self.goal.run.changes.clone(), own].concat();
-        let mut cell = FixCell::of_run(self.goal.run.failure, String::new(), changes, judged);
+        let mut cell = self.cell_of(String::new(), &own, judged);
         let Some(run) = &mut cell.failed else { return Ok(None) };
         let length =
             hit.fault.length.filter(|_| matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend));
@@ -176,7 +216,7 @@ impl<'a> Repaired<'a> {
                 Some(reach) => {
                     let scope = Scope { starts: Some((Span::ZERO, self.scenario.duration.0)), ..scope };
                     Claim::new(
-                        scope.up_to(Extent::Time(reach)),
+                        scope.up_to(Extent::Time(reach.round)),
                         Statement::Never(run.failure),
                         Basis::Sampled(record.runs()),
                     )
@@ -188,15 +228,15 @@ impl<'a> Repaired<'a> {
         Ok(Some(FixCell { reach, condition: run.condition.clone(), ..cell }))
     }
 
-    /// Returns the longest round length with which no start fails, if that also holds for such a fault of any worker.
-    fn reach(&self, runner: &mut Runner, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Step<Option<Span>> {
+    /// Returns the longest length with which no start fails, if a round one near it also holds for such a fault of any worker.
+    fn reach(&self, runner: &mut Runner, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Step<Option<Reach>> {
         let has_all_starts =
             swept.is_least && swept.record.rounds >= Budget::LIMIT.rounds && swept.record.is_complete();
         let failing = swept.record.found.as_ref().and_then(|hit| hit.fault.length);
         let Some(failing) = failing.filter(|failing| has_all_starts && *failing > SHORTEST) else {
             return Ok(None);
         };
-        let longest = failing.saturating_sub(SHORTEST);
+        let longest = span(steps(failing.saturating_sub(SHORTEST)));
         // The same kind of fault can fail a little sooner at another point, and much sooner in another process.
         for round in [longest, longest.scaled(97, 100)].map(rounded_down) {
             let holds = match lock {
@@ -206,11 +246,19 @@ impl<'a> Repaired<'a> {
                 _ => true,
             };
             if holds {
-                return Ok(Some(round));
+                return Ok(Some(Reach { length: longest, round }));
             }
         }
         Ok(None)
     }
+}
+
+/// The longest length of the scenario's own fault with which no start fails.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Reach {
+    pub(super) length: Span,
+    /// A round length below it, which also holds for such a fault of any worker.
+    pub(super) round: Span,
 }
 
 /// Returns the jump of a clock, the delay of a message, or else the length.

@@ -6,6 +6,7 @@ use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
 use super::goal::Subject;
+use super::own_fault::Reach;
 use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
 use crate::kit::labels::coverage::Covered;
@@ -97,8 +98,7 @@ pub struct FixCell {
     /// The entry for [`Fix::still_breaks`](super::Fix::still_breaks).
     pub(super) failed: Option<FailedRun>,
     pub(super) claims: Vec<Claim>,
-    /// The longest round length of the scenario's own fault with which no start fails.
-    pub(super) reach: Option<Span>,
+    pub(super) reach: Option<Reach>,
     /// `None` for a cell that is a single run.
     pub(crate) covered: Option<Covered>,
 }

@@ -17,6 +17,7 @@ use crate::kit::labels::faults::noun;
 use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::shown_run::lasting_for_start;
 use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span};
 use crate::kit::trial::{change, changed, remedied, scenario_with};
@@ -104,9 +105,11 @@ impl Range {
 
     /// Returns all starts of a fault that replaces those of the document.
     pub(super) fn of_added(subject: &Subject, fault: &NewFault, at: Span) -> Option<Self> {
-        let (document, _) = fault.alone_in(&subject.document, at)?;
+        let lasting = lasting_for_start(&subject.scenario, at);
+        let (document, _) = fault.alone_in(&changed(&subject.document, &lasting)?, at)?;
         let range = Self::of_faults(&document.scenario().ok()?).pop()?;
-        let added = Added { fault: fault.clone(), start: at, changes: faults_of(&document) };
+        let added =
+            Added { fault: fault.clone(), start: at, changes: [lasting, faults_of(&document)].concat() };
         Some(Self { added: Some(added), ..range })
     }
 

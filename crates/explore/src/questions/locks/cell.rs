@@ -196,6 +196,7 @@ impl Cell {
             let scope = scope(fault, (size, size), self.found.starts);
             claims.push(Claim {
                 witness,
+                left_out: vec![LeftOut::RepeatedWrites],
                 ..Claim::new(scope, Statement::IdleWithin(self.idle), Basis::Sampled(self.runs))
             });
         }

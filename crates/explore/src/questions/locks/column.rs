@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use document::model::FaultKind;
 use kernel::Span;
 use scenario::{Data, Trial};
 
 use super::{LockFault, LockRow};
-use crate::kit::catalogue::Lengths;
+use crate::kit::catalogue::{Entry, Lengths};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
@@ -24,51 +25,64 @@ pub(super) fn survey(row: &LockRow) -> Option<(Survey, Work)> {
     Survey::with_lengths(&row.document, &of_row).filter(|(survey, _)| survey.is_granted)
 }
 
+fn pauses_worker(entry: &Entry) -> bool {
+    entry.role.is_worker() && entry.fault.form.kind() == FaultKind::Pause
+}
+
+/// Sweeps the first part of the column for pauses. It decides whether a check at a store makes an incident harmless.
+pub(super) fn pauses_of_workers(
+    runner: &mut Runner,
+    row: &LockRow,
+    survey: &Arc<Survey>,
+    sought: Sought,
+) -> Step<Arc<Record>> {
+    let faults = || LockFault::Pause.faults(survey, row.is_own()).into_iter().filter(pauses_worker).collect();
+    runner.sweep(survey, &|| Query::new(faults(), sought, Budget::FIRST_ROUND))
+}
+
 /// The records of a column's sweeps.
 pub(super) struct Column {
     /// The worst run, without those whose only damage is a repeated write.
     pub(super) worst: Option<Hit>,
-    /// True if its fault is not one that every row has.
-    pub(super) is_other_fault: bool,
     pub(super) repeat: Option<Hit>,
     pub(super) covered: Covered,
     has_found_none: bool,
 }
 
 impl Column {
-    /// Sweeps the faults that every row has in a column, and then the others, until a run is a sought one.
+    /// Sweeps the faults of a column until a run is a sought one. `pauses` is the result of [`pauses_of_workers`], if known.
     pub(super) fn search(
         runner: &mut Runner,
-        row: &LockRow,
-        survey: &Arc<Survey>,
+        (row, survey): (&LockRow, &Arc<Survey>),
         fault: LockFault,
         sought: Sought,
+        pauses: Option<&Arc<Record>>,
     ) -> Step<Self> {
-        let common =
-            runner.sweep(survey, &|| Query::new(fault.common(survey), sought, Budget::FIRST_ROUND))?;
-        let mut records = vec![common];
-        if records[0].found.is_none() {
-            let query = || Query::new(fault.others(survey, row.is_own()), sought, Budget::FIRST_ROUND);
-            records.push(runner.sweep(survey, &query)?);
+        let mut records = Vec::new();
+        if fault == LockFault::Pause {
+            records.push(pauses.cloned().map_or_else(|| pauses_of_workers(runner, row, survey, sought), Ok)?);
+        }
+        if records.iter().all(|record| record.found.is_none()) {
+            let others =
+                || fault.faults(survey, row.is_own()).into_iter().filter(|entry| !pauses_worker(entry));
+            records
+                .push(runner.sweep(survey, &|| Query::new(others().collect(), sought, Budget::FIRST_ROUND))?);
         }
         let records: Vec<&Record> = records.iter().map(|record| &**record).collect();
-        let badness =
-            |record: &Record| record.worst.as_ref().map(|hit| (hit.harm, hit.is_at_risk(&survey.scenario)));
-        let other = records.get(1).filter(|others| badness(others) > badness(records[0]));
-        let mut worst = other.unwrap_or(&records[0]).worst.clone();
+        let candidates = records.iter().rev().filter_map(|record| record.worst.as_ref());
+        let mut worst = candidates.max_by_key(|hit| hit.badness(&survey.scenario)).cloned();
         if let Some(worst) = &mut worst {
             shorten(runner, survey, worst)?;
         }
         Ok(Self {
             worst,
-            is_other_fault: other.is_some(),
             repeat: records.iter().find_map(|record| record.repeat.clone()),
             covered: Record::covered_by(&records, &survey.scenario),
             has_found_none: records.iter().all(|record| record.has_found_none()),
         })
     }
 
-    /// Returns the result for the data. Without damage, it is open unless both sweeps have found none.
+    /// Returns the result for the data. Without damage, it is open unless its sweeps have found none.
     pub(super) fn data(&self, survey: &Survey) -> Data {
         match &self.worst {
             Some(worst) if worst.harm >= Harm::Unjudged => worst.judged.assessment.data,
@@ -94,7 +108,7 @@ pub(super) fn shorten(runner: &mut Runner, survey: &Survey, hit: &mut Hit) -> St
     })?;
     let shows = |hit: &Hit| {
         let assessment = hit.judged.assessment;
-        (hit.harm, hit.is_at_risk(&survey.scenario), assessment.is_unsafe, assessment.unsettled.is_some())
+        (hit.badness(&survey.scenario), assessment.is_unsafe, assessment.unsettled.is_some())
     };
     if let Some(shorter) = shorter.filter(|shorter| shows(shorter) == shows(hit)) {
         *hit = shorter;

@@ -8,7 +8,7 @@ use kernel::Span;
 use scenario::{Data, Judged};
 
 use super::cell::never_damaged;
-use super::column::{Column, shorten, survey};
+use super::column::{Column, pauses_of_workers, shorten, survey};
 use super::search::claimed_starts;
 use super::{LockFault, LockRow, LockTable};
 use crate::kit::catalogue::{Entry, Role};
@@ -75,10 +75,20 @@ impl OwnLock {
         self.row.has_added_rival
     }
 
-    /// Searches a column of the table of locks until a run has damage.
-    pub(crate) fn under(&self, runner: &mut Runner, fault: LockFault) -> Step<Option<Shown>> {
+    /// Searches the pauses of the workers, with which the column for pauses begins.
+    pub(crate) fn under_pauses_of_workers(&self, runner: &mut Runner) -> Step<Arc<Record>> {
+        pauses_of_workers(runner, &self.row, &self.survey, Sought::Damage)
+    }
+
+    /// Searches a column of the table of locks until a run has damage. `pauses` are those of the workers, if known.
+    pub(crate) fn under(
+        &self,
+        runner: &mut Runner,
+        fault: LockFault,
+        pauses: Option<&Arc<Record>>,
+    ) -> Step<Option<Shown>> {
         let Self { row, survey, .. } = self;
-        let column = Column::search(runner, row, survey, fault, Sought::Damage)?;
+        let column = Column::search(runner, (row, survey), fault, Sought::Damage, pauses)?;
         let Some(worst) = &column.worst else { return Ok(None) };
         let is_unguarded =
             worst.harm == Harm::LostGrant && survey.scenario.store.iter().any(Store::checks_nothing);
@@ -97,7 +107,8 @@ impl OwnLock {
         let delays_answer = |entry: &Entry| {
             matches!(
                 (entry.role, entry.fault.form),
-                (Role::Store, Form::Pause) | (_, Form::LateMessage("stores", _))
+                (Role::Store, Form::Pause | Form::Partition(_) | Form::Crash)
+                    | (_, Form::LateMessage("stores", _))
             )
         };
         let survey = &self.survey;

@@ -2,7 +2,7 @@
 
 use document::model::{Fault, FaultKind, Scenario};
 
-use crate::kit::catalogue::{Entry, KINDS, Role};
+use crate::kit::catalogue::{Entry, Role};
 use crate::kit::claim::AddedFault;
 use crate::kit::new_fault::Form;
 use crate::kit::sweep::Survey;
@@ -43,9 +43,6 @@ impl LockFault {
         Self::Crash,
         Self::Shutdown,
     ];
-
-    /// The kinds of fault in these columns.
-    pub const KINDS: &[FaultKind] = &KINDS;
 
     /// The columns for which [`LockFault::Failover`] stands.
     pub(crate) const OF_SERVERS: [Self; 2] = [Self::ServerFailure, Self::Restart];
@@ -125,12 +122,12 @@ impl LockFault {
         survey.chosen(&is_common)
     }
 
-    /// Returns the other faults of this column's kind. A preset gets only those that a lock must withstand in any system: a
-    /// single late write, and a fault of the holder together with a server.
-    pub(super) fn others(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
+    /// Returns the common faults, and then the others of this column's kind. A preset gets only those that a lock must
+    /// withstand in any system: a single late write, and a fault of the holder together with a server.
+    pub(super) fn faults(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
         let common = self.common(survey);
         let failover = common.iter().find(|entry| entry.fault.form == Form::Failover);
-        survey.chosen(&|entry| {
+        let others = survey.chosen(&|entry| {
             let is_leaders_crash =
                 entry.fault.form == Form::Crash && failover.is_some_and(|one| one.fault.on == entry.fault.on);
             let is_common = is_leaders_crash || common.iter().any(|one| one.fault == entry.fault);
@@ -139,7 +136,8 @@ impl LockFault {
                 (role, form) => form.is_joint() && role != Role::Worker,
             };
             self.includes(entry) && entry.target.is_some() && !is_common && (is_own_lock || is_of_preset)
-        })
+        });
+        [common, others].concat()
     }
 
     /// Returns true for any fault of this column's kind, whatever its target and its length.

@@ -2,20 +2,20 @@
 
 use std::sync::Arc;
 
-use kernel::SimTime;
-use scenario::Availability;
+use kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::cell::{document_of, usual_size};
 use super::column::{Column, survey};
 use super::found::{Badness, Found, Sample};
 use super::{Cell, LockFault, LockRow};
+use crate::kit::catalogue::{Entry, Role};
 use crate::kit::cover::Steps;
 use crate::kit::labels::faults;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::shown_run::end_of_work;
-use crate::kit::sweep::{Budget, Hit, Query, Sizes, Survey};
+use crate::kit::sweep::{Budget, Hit, Query, SHORTEST, Sizes, Survey};
 use crate::kit::timed_fault::steps;
 use crate::kit::violation::{Harm, Sought};
 
@@ -73,19 +73,33 @@ impl CellSearch {
 fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<Found>> {
     let Some(survey) = runner.survey(&|| survey(row))? else { return Ok(None) };
     let starts = claimed_starts(&survey, fault);
-    let idle = runner.sweep(&survey, &|| {
-        let faults = fault.common(&survey).into_iter().map(|entry| entry.at_most(usual_size(row, fault)));
-        let query = Query::new(faults.collect(), Sought::LongestIdle, Budget::LIMIT);
-        Query { sizes: Sizes::Longest, starts: Some(starts), ..query }
+    let idle = runner.sweep(&survey, &|| Query {
+        sizes: Sizes::Longest,
+        ..Query::new(idle_faults(row, &survey, fault), Sought::LongestIdle, Budget::LIMIT)
     })?;
-    let Some(idlest) = &idle.idlest else { return Ok(None) };
-    let column = Column::search(runner, row, &survey, fault, Sought::WorstHarm)?;
-    let badness = |hit: &Hit| (hit.harm, hit.is_at_risk(&survey.scenario));
-    // Of equally harmless runs, the one with the idle time shows most.
-    let worst = match &column.worst {
-        Some(worst) if badness(worst) > badness(idlest) || idlest.only_repeats_write() => worst,
-        Some(_) | None => idlest,
+    let (Some(idlest), Some(least_available)) = (&idle.idlest, &idle.least_available) else {
+        return Ok(None);
     };
+    let column = Column::search(runner, (row, &survey), fault, Sought::WorstHarm, None)?;
+    let badness = |hit: &Hit| hit.badness(&survey.scenario);
+    // Of equally harmless runs, the one that costs the most availability shows most.
+    let mut worst = match &column.worst {
+        Some(worst) if badness(worst) > badness(least_available) || least_available.only_repeats_write() => {
+            worst.clone()
+        }
+        Some(_) | None => least_available.clone(),
+    };
+    let mut is_other_fault = false;
+    let is_common = |entry: &Entry| entry.fault.resized(SHORTEST) == worst.fault.resized(SHORTEST);
+    if badness(&worst) > badness(least_available) && !fault.common(&survey).iter().any(is_common) {
+        // The rows are easier to compare if the column's own fault does the same.
+        let common = runner
+            .sweep(&survey, &|| Query::new(fault.common(&survey), Sought::WorstHarm, Budget::FIRST_ROUND))?;
+        match common.worst.as_ref().filter(|common| badness(common) >= badness(&worst)) {
+            Some(common) => worst = common.clone(),
+            None => is_other_fault = true,
+        }
+    }
     let sample = |hit: &Hit| Sample {
         fault: hit.fault.clone(),
         role: hit.role,
@@ -96,12 +110,13 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         badness: Badness::of(hit, &survey.scenario),
     };
     let mut found = Found {
-        worst: Sample {
-            is_other_fault: column.is_other_fault && badness(worst) > badness(idlest),
-            ..sample(worst)
-        },
+        worst: Sample { is_other_fault, ..sample(&worst) },
         idlest: sample(idlest),
-        availability: idle.availability.unwrap_or(Availability::Ok),
+        availability: least_available
+            .judged
+            .assessment
+            .availability
+            .max(worst.judged.assessment.availability),
         needs_no_fault: survey.judged.assessment.is_unsafe,
         starts,
         runs: idle.runs() + column.covered.runs,
@@ -118,14 +133,42 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     Ok(Some(found))
 }
 
-/// A claim does not name its holder, so it is about the first one. A server can also fail while it passes the lock on.
-pub(super) fn claimed_starts(survey: &Survey, fault: LockFault) -> Steps {
-    let (first, last) = survey.first_hold;
-    if LockFault::OF_SERVERS.contains(&fault) {
-        (first, steps(survey.scenario.duration.0).max(last))
-    } else {
-        (first, last)
+/// Returns the faults for which a cell has the idle time: the column's own, with their usual size, during the first hold. Workers
+/// that get the lock meanwhile are holders too. A server can also fail while it passes the lock on.
+fn idle_faults(row: &LockRow, survey: &Survey, fault: LockFault) -> Vec<Entry> {
+    let mut all = Vec::new();
+    for common in fault.common(survey) {
+        let Some((first, further)) = survey.first_holds.split_first().filter(|_| common.target.is_some())
+        else {
+            all.push(common);
+            continue;
+        };
+        let until =
+            if LockFault::OF_SERVERS.contains(&fault) { survey.scenario.duration.0 } else { first.until };
+        let mut during = |mut entry: Entry, from: Span, until: Span| {
+            entry.starts = Some((from, until));
+            all.push(entry);
+        };
+        during(common.clone(), first.from, until);
+        for hold in further.iter().filter(|_| common.role == Role::Holder && row.is_own()) {
+            let is_same = |entry: &Entry| {
+                entry.target == Some(hold.worker)
+                    && (entry.fault.form, entry.fault.length) == (common.fault.form, common.fault.length)
+            };
+            survey.chosen(&is_same).into_iter().for_each(|entry| during(entry, hold.from, hold.until));
+        }
     }
+    all.into_iter().map(|entry| entry.at_most(usual_size(row, fault))).collect()
+}
+
+/// A claim does not name its holder, so its starts end where there can be two.
+pub(super) fn claimed_starts(survey: &Survey, fault: LockFault) -> Steps {
+    let duration = survey.scenario.duration.0;
+    let Some((first, further)) = survey.first_holds.split_first() else { return (0, steps(duration)) };
+    let from = steps(first.from) + 1;
+    let next = further.iter().map(|hold| hold.from).find(|next| steps(*next) > from);
+    let until = if LockFault::OF_SERVERS.contains(&fault) { duration } else { next.unwrap_or(first.until) };
+    (from, steps(until).saturating_sub(1).max(from))
 }
 
 /// Ends the document of a harmless run with the holder's work, if a longer one would look stuck.

@@ -110,6 +110,9 @@ impl Experiment {
             Some(_) if probe.size == 0 && !figure.is_waiting_time() => {
                 return Ok(configuration.without_faults.clone());
             }
+            Some(variant) if figure == Figure::RiskPause => {
+                self.with_worst_check(variant.document.clone(), probe)?
+            }
             Some(variant) => variant.document.clone(),
             None => self.small(probe, duration)?,
         };
@@ -170,6 +173,10 @@ impl Experiment {
             let store = [("name", &*writes.stores[0]), ("kind", "unfenced"), ("lock", lock_name)];
             add(&mut document, "store", &store)?;
         }
+        self.with_worst_check(document, probe)
+    }
+
+    pub(super) fn with_worst_check(&self, mut document: Document, probe: &Probe) -> Edited<Document> {
         if let Some((key, time)) = self.worst_check(probe) {
             document.set(&key, &text(time))?;
         }

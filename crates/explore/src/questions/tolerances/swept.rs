@@ -29,14 +29,18 @@ impl Experiment {
         self.figure == Figure::RiskPause && has_job && !self.configuration.writes.is_assumed
     }
 
-    /// Returns the sweep of the scenario as it is written, without repeated writes. It has only sizes below `known`, and is
+    /// Returns the sweep of the scenario as it is written, without repeated writes and without a limit on renewals. It has only sizes below `known`, and is
     /// `None` for a figure without one.
     pub(super) fn sweep(&self, known: Option<u64>) -> Option<Sweep> {
         if !matches!(self.figure, Figure::RiskPause | Figure::RiskClockJump) {
             return None;
         }
         let written = &self.variants.as_ref()?.all.first()?.document;
-        let patient = changed(written, &without_repeats(&written.scenario().ok()?))?;
+        let mut patient = changed(written, &without_repeats(&written.scenario().ok()?))?;
+        self.configuration.renew_for_ever(&mut patient).ok()?;
+        if self.figure == Figure::RiskPause {
+            patient = self.with_worst_check(patient, &Probe::FIRST).ok()?;
+        }
         let examined = span(self.size_max());
         let (survey, _) = Survey::with_lengths(&patient, &|mut lengths| {
             lengths.longest = lengths.longest.max(examined);

@@ -14,7 +14,7 @@ impl LockFault {
             Self::Partition => "Partition",
             Self::ClockJump => "Clock jump",
             Self::Failover => "Failover",
-            Self::ServerFailure => "One server fails",
+            Self::ServerFailure => "Server fails",
             Self::Restart => "All restart",
             Self::Crash => "Crash",
             Self::Shutdown => "Shutdown",
@@ -47,10 +47,9 @@ impl LockFault {
                 format!("{}, or {}", Self::ServerFailure.text(setup), Self::Restart.text(setup))
             }
             Self::ServerFailure => format!("the leader or the first server is down for up to {size}"),
-            Self::Restart => format!(
-                "all servers are down for up to {size}; the idle time is that of {}",
-                rounded_length(RESTART)
-            ),
+            Self::Restart => {
+                format!("all servers are down for up to {size}; idle time for {}", rounded_length(RESTART))
+            }
             Self::Crash => "the holder or its host crashes and stays down".to_owned(),
             Self::Shutdown => "the holder gets SIGTERM".to_owned(),
         }

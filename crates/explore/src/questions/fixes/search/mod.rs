@@ -22,14 +22,12 @@ use super::variations::{Range, described, harm};
 use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
-use crate::kit::new_fault::NewFault;
 use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::strip::Strip;
 use crate::kit::trial::remedied;
 use crate::kit::vary::Vary;
-use crate::kit::violation::Sought;
 use crate::questions::counterexample::CounterexampleSearch;
 
 /// Search for [`Fixes`], which can be interrupted at any time.
@@ -43,8 +41,6 @@ pub struct FixSearch {
     parts: Vec<Part>,
     /// Search for a fault that does damage, during its round.
     exposure: Option<CounterexampleSearch>,
-    /// A fault with which the lock service loses a grant, without damage.
-    lost_grant: Option<NewFault>,
     /// Searches for the takeover without a fix, and then with each listed one.
     prices: Vec<Price>,
     goals: Vec<Arc<Goal>>,
@@ -55,7 +51,7 @@ pub struct FixSearch {
     rows: Rows,
     /// The cells of the scenario as it is, and then those of the fixes.
     cells: Vec<Cells>,
-    /// Steps for the table, and for the search for a fault that does damage. They do not reduce those that are left for remedies.
+    /// Steps for the table and for other sweeps. They do not reduce those that are left for remedies.
     table_steps: u64,
     /// Results of the finished rounds, without the fixes.
     found: Fixes,
@@ -123,6 +119,8 @@ enum Output {
     Varied(usize, Box<Fix>),
     /// With an index into [`FixSearch::cells`].
     Cell(usize, Box<Searched>),
+    /// The first part of a cell has no failure.
+    CellBegun,
 }
 
 /// The first runs of the scenario.
@@ -192,7 +190,6 @@ impl FixSearch {
             round: Round::New,
             parts,
             exposure: None,
-            lost_grant: None,
             prices,
             goals,
             untried,
@@ -334,10 +331,12 @@ impl FixSearch {
             self.found.runs += runner.spent.runs;
             let is_for_table = match output {
                 Some(Output::Varied(..)) => self.round == Round::Protections,
-                Some(Output::Cell(..)) => true,
+                Some(Output::Cell(..) | Output::CellBegun) => true,
                 _ => false,
             };
-            *if is_for_table { &mut self.table_steps } else { &mut self.found.steps } += runner.spent.steps;
+            let of_sweeps = if is_for_table { runner.spent.steps } else { runner.steps_beside_budget };
+            self.table_steps += of_sweeps;
+            self.found.steps += runner.spent.steps - of_sweeps;
             self.found.is_cut_short |= runner.is_cut_short && matches!(output, Some(Output::Tried(_)));
             match output {
                 Some(Output::Written(written)) => {
@@ -367,21 +366,19 @@ impl FixSearch {
                     (self.tried[index].fix, self.tried[index].is_varied) = (is_kept.then_some(*fix), true);
                 }
                 Some(Output::Cell(row, searched)) => self.cells[row].searched.push(*searched),
-                None => {}
+                Some(Output::CellBegun) | None => {}
             }
         }
     }
 
     /// Takes over the fault that does damage. If nothing else goes wrong, its starts vary instead of the document's faults.
     fn take_exposure(&mut self, search: CounterexampleSearch) {
-        let found = search.single_fault();
+        let mut found = search.single_fault();
         self.found.runs += found.work.runs;
         self.table_steps += found.work.steps;
+        let mut lost_grant = None;
         if found.loses_only_grant {
-            // That ends `search`, but another fault can still do damage.
-            self.lost_grant = found.fault.map(|(fault, _)| fault);
-            self.exposure = exposure::search(&self.subject, Sought::Damage, self.exposure_budget(50));
-            return;
+            (lost_grant, found.flaw) = (found.fault.take().map(|(fault, _)| fault), None);
         }
         let subject = Arc::make_mut(&mut self.subject);
         subject.exposure = Exposure::of(subject, &found);
@@ -392,7 +389,7 @@ impl FixSearch {
             return;
         }
         self.found.flaw =
-            subject.written.and_then(|run| left_out(subject, &run, &found, self.lost_grant.as_ref()));
+            subject.written.and_then(|run| left_out(subject, &run, &found, lost_grant.as_ref()));
         self.found.is_cut_short |=
             found.flaw.is_none() && (!found.covered.is_complete || found.covered.unsettled > 0);
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
@@ -437,6 +434,7 @@ impl FixSearch {
         };
         let mut task = Task::new(Work::steps(budget), None, Arc::new(body));
         task.runner.run_max = self.run_steps().saturating_mul(20).clamp(400_000, Simulation::STEPS_MAX);
+        task.runner.is_limit_strict = self.is_budget_strict;
         self.parts.push(Part { task, runs_left: u64::MAX });
     }
 
@@ -445,7 +443,6 @@ impl FixSearch {
             Round::New => self.run_as_written(),
             Round::Written => self.vary(Round::Varied),
             Round::Varied => self.look_for_exposure(),
-            Round::Exposure if self.exposure.is_some() => Round::Exposure,
             Round::Exposure => self.vary(Round::Exposed),
             Round::Exposed => self.choose_goals(),
             Round::Goals => self.try_protections(),
@@ -524,7 +521,7 @@ impl FixSearch {
         if is_wanted && is_too_long {
             self.found.is_cut_short = true;
         } else if is_wanted {
-            self.exposure = exposure::search(subject, Sought::AnyViolation, self.exposure_budget(percent));
+            self.exposure = exposure::search(subject, self.exposure_budget(percent));
         }
         Round::Exposure
     }

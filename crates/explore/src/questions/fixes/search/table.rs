@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use document::model::Fault;
 
-use super::{FixSearch, Output, Round};
+use super::{Body, FixSearch, Output, Round};
 use crate::kit::runner::Runner;
 use crate::questions::fixes::candidate::Candidate;
 use crate::questions::fixes::cells::{Cells, Columns, Remedied, this_run};
@@ -67,7 +67,7 @@ impl FixSearch {
             fix: cells.tried,
             purpose: fix.map(|fix| self.order().purpose(fix)),
             cells: columns.all.iter().map(cell).collect(),
-            reach: cells.get(FixColumn::OwnFault).and_then(|cell| cell.reach),
+            reach: cells.get(FixColumn::OwnFault).and_then(|cell| Some(cell.reach?.round)),
         }
     }
 
@@ -182,7 +182,11 @@ impl FixSearch {
     fn vary_with(&mut self, index: usize, fix: Fix) {
         let row = self.add_row(Some(index));
         if self.order().purpose(&fix) == Purpose::Protect {
-            self.add_cell(row, PAUSE, self.cell_budget());
+            let (remedied, cell) = (self.cells[row].remedied.clone(), self.cell_search(row, PAUSE));
+            let part = move |runner: &mut Runner| {
+                if remedied.fails_with_paused_worker(runner)? { cell(runner) } else { Ok(Output::CellBegun) }
+            };
+            self.add(self.cell_budget(), Arc::new(part));
         }
         let (subject, first, failure) =
             (self.subject.clone(), self.goals[0].clone(), self.goals[fix.repairs].run.failure);
@@ -228,12 +232,16 @@ impl FixSearch {
     }
 
     fn add_cell(&mut self, row: usize, column: FixColumn, budget: u64) {
+        self.add(budget, self.cell_search(row, column));
+    }
+
+    fn cell_search(&self, row: usize, column: FixColumn) -> Arc<Body> {
         let (subject, goal) = (self.subject.clone(), self.goals[0].clone());
         let (remedied, fix) = (self.cells[row].remedied.clone(), self.fix_of(&self.cells[row]).cloned());
         let part = move |runner: &mut Runner| {
             Ok(Output::Cell(row, Box::new(remedied.search(runner, (&subject, &goal), fix.as_ref(), column)?)))
         };
-        self.add(budget, Arc::new(part));
+        Arc::new(part)
     }
 
     /// Returns the cells that are still needed, each with the index of its row: those of the table, and then those of the fixes
@@ -268,9 +276,8 @@ impl FixSearch {
             let groups = self.open_cells();
             let mut budget = self.cell_budget();
             if self.is_budget_strict {
-                // Cells that fail leave most of their share.
                 let count = groups.iter().map(Vec::len).sum::<usize>() as u64;
-                budget = budget.min(3 * self.left_with_table() / (2 * count).max(1)).max(1);
+                budget = budget.min(self.left_with_table() / count.max(1)).max(1);
             }
             let Some(next) = groups.into_iter().find(|open| !open.is_empty()) else {
                 return self.start_prices();
