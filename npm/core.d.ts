@@ -578,6 +578,26 @@ export interface FixCell {
   set: Record<string, string> | null;
   /** The part of the page's address that opens that run. */
   link: string | null;
+  /** What the result rests on; null if the cell is a single run. */
+  coverage?: FaultCoverage | null;
+}
+
+/** The single faults that were tried for an answer. */
+export interface FaultCoverage {
+  /** Names of the processes that they hit. */
+  targets: string[];
+  /** The least and the greatest length, delay or jump; null if no fault has one. */
+  shortest_us: number | null;
+  longest_us: number | null;
+  runs: number;
+  /** Number of runs without a result. */
+  unsettled: number;
+  /** Steps of the programs that no run has reached, in words. */
+  unreached: string[];
+  /** False if the search has ended early: at the first failure, or at the end of its budget. */
+  complete: boolean;
+  /** All this in one line. */
+  text: string;
 }
 
 export type CellResult = "holds" | "at-risk" | "reduced" | "fails" | "unknown" | (string & {});
@@ -679,6 +699,8 @@ export interface SearchResult {
   flaw?: boolean;
   /** True if some run has damage because a holder repeats its own write. */
   repeated_write?: boolean;
+  /** What the runs with one fault have covered. */
+  coverage?: FaultCoverage;
   /** The same as `faults` if two workers work at once without a common store, and otherwise `null`. */
   concurrent_faults: Fault[] | null;
   /** Duration that shows the effect of the faults. It can be longer than the scenario's. */
@@ -876,7 +898,7 @@ export interface LockRow {
   /** Link to the scenario without faults, from `#` on. The claims of the cells are about it. */
   link: string | null;
   /**
-   * Cells by fault: `pause`, `delayed-write`, `partition`, `clock-jump`, `server-failure`, `restart` and `crash`.
+   * Cells by fault: `pause`, `delayed-write`, `partition`, `clock-jump`, `server-failure`, `restart`, `crash` and `shutdown`.
    * `failover` is the worse of `server-failure` and `restart`.
    */
   cells: Record<string, LockCell>;
@@ -903,6 +925,8 @@ export interface LockCell {
   waits_for_server?: boolean;
   /** The fault that breaks the lock, as a clause, if it is not the one that every row has in this column. */
   other_fault?: string | null;
+  /** What the result for the data rests on; null without a result. */
+  coverage?: FaultCoverage | null;
   claims: Claim[];
 }
 

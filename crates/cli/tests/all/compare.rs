@@ -13,7 +13,7 @@ fn the_output_on_the_reference_page_fits_a_screen() {
     let (_, rest) = page.split_once("$ fencepost compare billing --no-fence\n").expect("the example");
     let (output, _) = rest.split_once("```").expect("the block ends");
     assert!(!output.contains('…'), "the example leaves nothing out");
-    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 56);
+    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 60);
 }
 
 #[test]
@@ -49,8 +49,8 @@ fn json_has_a_cell_for_each_lock_and_fault() {
 fn markdown_links_each_cell_to_a_page() {
     let args = ["compare", "lab", "--locks", "redis", "--markdown", "--page", "https://example.org/"];
     let (plain, linked) = (good(&args[..5]), good(&args));
-    assert_eq!(plain.lines().filter(|line| line.matches('|').count() == 9).count(), 3);
-    assert_eq!([plain, linked].map(|text| text.matches("https://example.org/#v=1&").count()), [0, 7]);
+    assert_eq!(plain.lines().filter(|line| line.matches('|').count() == 10).count(), 3);
+    assert_eq!([plain, linked].map(|text| text.matches("https://example.org/#v=1&").count()), [0, 8]);
 }
 
 #[test]

@@ -81,12 +81,14 @@ fn a_counterexample_can_be_opened() {
 
 #[test]
 fn a_search_without_result_says_what_it_covered() {
-    let args = ["search", "lab", "--faults", "1", "--kinds", "clock-jump", "--budget", "200"];
+    let args = ["search", "lab", "--faults", "1", "--kinds", "clock-jump", "--budget", "600"];
     let told = good(&args);
     assert!(told.contains("No safety violation found in ") && told.contains("Examined "), "{told}");
     let result = json(&good(&[args.as_slice(), &["--json"]].concat()));
     assert_eq!((&result["found"], &result["link"]), (&Value::Bool(false), &Value::Null));
     assert!(result["covered"]["single_faults"].as_u64().expect("a number") > 0);
+    let cut_short = json(&good(&[&args[..7], &["20", "--json"]].concat()));
+    assert_eq!([&result, &cut_short].map(|answer| answer["coverage"]["complete"].clone()), [true, false]);
 }
 
 #[test]

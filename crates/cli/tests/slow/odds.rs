@@ -58,7 +58,10 @@ fn the_table_names_the_harmful_values() {
         "{table}"
     );
     assert!(table.contains("801 ms  950 ms  harm     duplicates = 5,000, corrupting = 1\n"), "{table}");
-    assert!(table.contains("Safe for pauses up to 9.3 s, whenever they start in the first 60 s."), "{table}");
+    assert!(
+        table.contains("Safe for pauses of A up to 9.3 s, whenever they start in the first 60 s."),
+        "{table}"
+    );
     assert!(table.contains("prove the outcome for every value"), "{table}");
     let fenced = good(&["odds", "billing", "--vary", "fault.a-pause.at=0s..2s"]);
     assert!(fenced.contains("No safety violation for any of the start times."), "{fenced}");

@@ -40,7 +40,12 @@ fn a_signal_ends_a_search_with_a_report() {
 }
 
 #[test]
-fn no_single_fault_damages_the_example_of_the_readme() {
+fn only_a_delay_damages_the_example_of_the_readme_by_a_repeated_write() {
     let file = root().join("tests/scenarios/late-write.toml");
-    good(&["search", file.to_str().unwrap(), "--faults", "1", "--fail-on", "damage"]);
+    let args = ["search", file.to_str().unwrap(), "--faults", "1", "--budget", "4000"];
+    good(&[&args[..], &["--kinds", "pause,crash,partition,clock-jump", "--fail-on", "damage"]].concat());
+    let found =
+        serde_json::from_str::<serde_json::Value>(&fencepost(&[&args[..], &["--json"]].concat()).stdout)
+            .unwrap();
+    assert_eq!((&found["faults"][0]["kind"], &found["flaw"]), (&"delay".into(), &false.into()));
 }

@@ -176,13 +176,16 @@ fn independent_servers_have_no_failover() {
 }
 
 #[test]
-fn a_search_tries_one_failover_of_each_length_and_a_quick_one() {
+fn a_search_tries_one_failover_from_the_shortest_length_to_the_longest() {
     let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Failover], budget: 100 };
     let fenced = story("kleppmann-gc-pause", &[]).with_variant("fenced").unwrap();
     let mut search = CounterexampleSearch::new(&fenced, bounds).unwrap();
     while !search.advance(100) {}
-    let result = search.result();
-    assert_eq!((result.covered.single_faults, result.scope.lengths.len()), (3, 2));
+    let answer = search.answer();
+    let coverage = &explore::report::search_answer_json(&answer, None)["coverage"];
+    assert_eq!(answer.result.covered.single_faults, 1);
+    assert!(coverage["shortest_us"].as_u64().unwrap() <= 1_000);
+    assert_eq!(coverage["longest_us"], answer.result.scope.lengths[0].as_micros());
 }
 
 /// At 46 s the old primary is down, and no replica has been promoted yet.

@@ -64,7 +64,10 @@ fn a_search_without_a_result_tells_what_it_reached() {
     let result = search(&story("redis", &changes), Bounds { budget: 2_000, ..Bounds::default() }, 100);
     assert!(result.found.is_none() && result.runs == 2_000);
     let covered = result.covered;
-    assert!(covered.single_faults > 20 && covered.starts > 0.5 && covered.combinations > 500, "{covered}");
+    assert!(
+        covered.single_faults > 20 && covered.untried_faults == 0 && covered.combinations > 500,
+        "{covered}"
+    );
     assert!(covered.takeovers > covered.late_writes && covered.late_writes >= covered.rejected_tokens);
     assert!(covered.rejected_tokens > 0, "{covered}");
 }
@@ -153,18 +156,10 @@ fn an_interrupted_search_reports_the_runs_of_its_last_round() {
     assert_eq!(search.result().sentence(), "Unknown: no run could be judged.");
     search.advance(5);
     let result = search.result();
-    assert_eq!((result.end, result.runs, result.covered.single_faults), (SearchEnd::Interrupted, 5, 0));
-    // The probes come before the single faults.
-    while search.result().covered.single_faults == 0 {
-        search.advance(1);
-    }
-    let runs = search.result().runs;
+    assert_eq!((result.end, result.runs, result.covered.single_faults), (SearchEnd::Interrupted, 5, 1));
     search.advance(2);
     let result = search.result();
-    assert_eq!(
-        (result.end, result.runs, result.covered.single_faults),
-        (SearchEnd::Interrupted, runs + 2, 3)
-    );
+    assert_eq!((result.end, result.runs, result.judged), (SearchEnd::Interrupted, 7, 7));
 }
 
 /// Searches for a pause that does damage to a job of two writes. `first` is the job's first step at the store.

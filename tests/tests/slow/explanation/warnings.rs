@@ -1,7 +1,7 @@
 //! A warning of another fault is true of the run that it describes.
 
 use document::Document;
-use explore::{Safety, final_headline};
+use explore::{Safety, SafetySearch, final_headline};
 use fencepost_tests::documents::of_explanation;
 use scenario::{Data, simulate};
 
@@ -19,7 +19,7 @@ fn replayed(name: &str, document: &Document) -> Option<Data> {
     let mut changed = document.clone();
     for change in safety.example(document).unwrap_or_else(|| panic!("{name}: {warning}")).changes {
         changed.set(&change.path, &change.value).unwrap();
-        assert!(!change.path.ends_with("store_timeout") || warning.contains("store_timeout"), "{name}");
+        assert!(!change.path.ends_with("store_timeout"), "{name}");
     }
     let replay = simulate(&changed.scenario().unwrap()).assessment;
     assert!(replay.is_unsafe, "{name}: {warning}");
@@ -42,8 +42,11 @@ fn a_successor_without_a_store_is_unsafe_but_not_damaged() {
     assert_eq!(replayed(name, &of_explanation(name, &[])), Some(Data::NotModelled));
 }
 
+/// Only workers that wait longer for their store would get far enough to do damage.
 #[test]
-fn a_warning_names_the_timeout_that_its_run_needs() {
-    let name = "claims-time-out";
-    assert_eq!(replayed(name, &of_explanation(name, &[])), Some(Data::Damaged));
+fn a_program_whose_claims_time_out_gets_no_warning_and_is_not_called_protected() {
+    let document = of_explanation("claims-time-out", &[]);
+    let mut search = SafetySearch::new(&document, 5_000_000).unwrap();
+    while !search.advance(u64::MAX) {}
+    assert_eq!((Safety::warning(&document), search.result()), (None, &Safety::Unknown));
 }

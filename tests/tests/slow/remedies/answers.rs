@@ -102,8 +102,8 @@ fn a_longer_lease_costs_the_longer_takeover_of_its_sheet() {
     "#;
     let fixes = listed(&Document::parse(text).unwrap());
     let longer = of_kind(&fixes, RemedyKind::LongerDeadline);
-    assert_eq!([fixes.cost.takeover, longer.cost.takeover], [92_810, 97_810].map(Span::from_millis));
-    assert!(fixes.cost_of(longer).contains("97.81 s"));
+    assert_eq!([fixes.cost.takeover, longer.cost.takeover], [92_810, 112_810].map(Span::from_millis));
+    assert!(fixes.cost_of(longer).contains("112.81 s"));
 }
 
 #[test]
@@ -257,8 +257,8 @@ fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
     assert_eq!(pause.kind(), FaultKind::Pause);
     assert!(pause.span().unwrap().0 < Span::from_secs(15), "{pause:?}");
     assert!(settled(&broken).assessment.is_unsafe);
-    assert_eq!(lease.still_breaks[0].condition, "A's pause lasts longer");
-    assert_eq!(lease.limit, None);
+    assert_eq!(pause.span().unwrap().0, Span::from_millis(12_551));
+    assert_eq!(lease.limit, Some(Span::from_millis(12_550)));
     assert!(!fixes.is_complete(lease));
 }
 

@@ -129,7 +129,7 @@ fn no_remedy_works_by_blocking_the_successor() {
         ("fault", r#"[{ id = "f", kind = "crash", on = "p", at = "5s", mode = "silent" }]"#),
     ]));
     assert_eq!(kinds_for(Prevent, &fixes)[0], Kind::KeepRenewing);
-    assert_eq!(kinds_for(Protect, &fixes)[..2], [Kind::UniqueKey, Kind::Versions]);
+    assert_eq!(kinds_for(Protect, &fixes)[..2], [Kind::Versions, Kind::UniqueKey]);
     assert!(!first_kinds(&fixes).contains(&Kind::WaitForReplicas));
 }
 

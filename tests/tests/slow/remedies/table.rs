@@ -3,9 +3,7 @@
 use document::Document;
 use document::remedies::RemedyKind as Kind;
 use explore::CellResult::{Fails, Holds, Unknown};
-use explore::{
-    Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, LockTable, Purpose,
-};
+use explore::{Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, Purpose};
 use fencepost_tests::documents::{leaders_that_outlast_the_scenario, untitled};
 use fencepost_tests::sweeps;
 use kernel::Span;
@@ -89,8 +87,12 @@ const BLIND: (&str, &str) =
 fn replays_otherwise(document: &Document, cell: &FixCell) -> bool {
     let Some(changes) = &cell.changes else { return cell.result != Unknown };
     let run = settled(&FixCell::run(document, changes).unwrap());
+    let replaces_own_value = || {
+        let document = FixCell::run(document, changes).unwrap();
+        scenario::simulate(&document.scenario().unwrap()).own_overwrites() > 0
+    };
     match cell.result {
-        Fails => !cell.failure.occurs_in(&run),
+        Fails => !(cell.failure.occurs_in(&run) || (cell.failure == Failure::Damage && replaces_own_value())),
         Holds => cell.failure.occurs_in(&run) || run.assessment.is_unsafe,
         _ => false,
     }
@@ -128,32 +130,6 @@ mod laws {
         }
         assert!(wrong.is_empty() && failing > 10, "{wrong:#?}");
     }
-
-    #[test]
-    fn no_cell_holds_in_which_compare_finds_damage() {
-        let (mut holding, mut wrong) = (0, Vec::new());
-        for (name, document) in crate::remedies::laws::sample(sweeps::count_of(4)) {
-            let answer = Answer::of(&document);
-            for row in &answer.table.rows {
-                let changes = row.fix.map_or(&[][..], |index| &answer.fixes.fixes[index].changes);
-                for fault in LockFault::COLUMNS {
-                    if answer.cell(row, FixColumn::Fault(*fault)).result != Holds {
-                        continue;
-                    }
-                    holding += 1;
-                    let own = LockTable::new(&changed(&document, changes), &[LockTable::OWN], None).unwrap();
-                    let mut search = own.rows[0].search(*fault);
-                    while !search.advance(u64::MAX) {}
-                    let compared = search.result().unwrap();
-                    // Without a store, a run can be unsafe although it has no data.
-                    if compared.data == Data::Damaged || settled(&compared.run).assessment.is_unsafe {
-                        wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), fault.name()));
-                    }
-                }
-            }
-        }
-        assert!(wrong.is_empty() && holding > 0, "{wrong:#?}");
-    }
 }
 
 #[test]
@@ -161,17 +137,26 @@ fn the_first_chapter_shows_what_defeats_each_remedy() {
     let answer = Answer::of(&document("double-charge", &[]));
     assert_eq!(
         answer.shown(),
-        ["this-run", "pause", "delayed-write", "partition", "clock-jump", "server-failure", "own-retry"]
+        [
+            "this-run",
+            "pause",
+            "delayed-write",
+            "partition",
+            "clock-jump",
+            "server-failure",
+            "restart",
+            "own-retry"
+        ]
     );
     let rows: Vec<_> = answer.table.rows.iter().map(|row| (answer.kinds(row), answer.marks(row))).collect();
     let expected = [
-        (vec![], "✗✗✗✗✗✗✗"),
-        (vec![Kind::Versions], "✓✓✓✓✓✓✓"),
-        (vec![Kind::UniqueKey], "✓✓✓✓✓✓✓"),
-        (vec![Kind::Fence], "✓✓✓✗✓✓✗"),
-        (vec![Kind::Fence, Kind::Etcd], "✓✓✓✓✓✓✗"),
-        (vec![Kind::StopOnLoss, Kind::CheckBeforeWrite], "✓✗✗✗!✓✗"),
-        (vec![Kind::LongerLease], "✓✗✗✗✗✓✗"),
+        (vec![], "✗✗✗✗✗✗✗✗"),
+        (vec![Kind::Versions], "✓✓✓✓✓✓✓✓"),
+        (vec![Kind::UniqueKey], "✓✓✓✓✓✓✓✓"),
+        (vec![Kind::Fence], "✓✓✓✗✓✗✓✗"),
+        (vec![Kind::Fence, Kind::Etcd], "✓✓✓✓✓✓✓✗"),
+        (vec![Kind::StopOnLoss, Kind::CheckBeforeWrite], "✓✗✗✗!✗✓✗"),
+        (vec![Kind::LongerLease], "✓✗✗✗✗✗✗✗"),
     ];
     assert_eq!(rows, expected.map(|(kinds, marks)| (kinds, marks.to_owned())));
     assert_eq!(answer.row(Kind::LongerLease).reach, Some(Span::from_secs(9)));
@@ -382,4 +367,111 @@ fn a_cell_without_budget_does_not_hold() {
     let answer = Answer { fixes: search.result(), table: search.table() };
     assert!(answer.table.rows.len() > 1);
     assert!(answer.table.rows.iter().all(|row| answer.cell(row, PAUSE).result != Holds));
+}
+
+#[test]
+fn a_longer_lease_covers_the_pause_at_every_start_and_states_no_longer_reach() {
+    let text = r#"
+        duration = "300s"
+        lock = { kind = "message-queue", ttl = "20s", check_every = "20s" }
+        store = [{ name = "data", kind = "unfenced" }]
+        fault = [{ id = "f", kind = "pause", on = "A", at = "5s", for = "50s" }]
+        [[worker]]
+        name = "A"
+        client = "bullmq"
+        store_timeout = "10000h"
+        program = [{ acquire = "message" }, { work = "110s" }, { write = "data" }, { release = "message" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    let document = untitled(text, &[]);
+    let answer = Answer::of(&document);
+    let row = answer.row(Kind::LongerLease);
+    let fixed = changed(&document, &answer.fixes.fixes[row.fix.unwrap()].changes);
+    let (lease, reach) = (fixed.scenario().unwrap().lock.ttl().0, row.reach.unwrap());
+    // BullMQ renews after half of the lease.
+    assert!(Span::from_secs(50) <= reach && reach <= lease.scaled(1, 2), "{reach} with {lease}");
+}
+
+#[test]
+fn a_lease_that_only_moves_the_renewals_past_a_clock_jump_is_not_offered() {
+    let jump = "[{ id = 'f', kind = 'clock-jump', on = 'A', at = '13.334s', by = '30s' }]";
+    let changes = [
+        ("lock", "{ kind = 'etcd', ttl = '10s' }"),
+        ("duration", "60s"),
+        ("worker.A.renew.clock", "wall"),
+        ("fault", jump),
+    ];
+    let document = job(&changes);
+    let answer = Answer::of(&document);
+    assert!(answer.table.rows.len() > 1);
+    for row in answer.table.rows.iter().filter(|row| answer.kinds(row).contains(&Kind::LongerLease)) {
+        let fixed = changed(&document, &answer.fixes.fixes[row.fix.unwrap()].changes);
+        assert!(fixed.scenario().unwrap().lock.ttl().0 > Span::from_secs(30));
+    }
+}
+
+#[test]
+fn only_the_own_retry_fails_if_a_late_write_replaces_a_newer_one() {
+    let program = "[{ acquire = 'job' }, { claim = 'data' }, { repeat = 2, steps = [{ work = '1s' }, { write = 'data', effects = 0 }] }, { release = 'job' }]";
+    let pause = "[{ id = 'f', kind = 'pause', on = 'A', at = '1s', for = '15s' }]";
+    let document = job(&[
+        ("lock", "{ kind = 'etcd', ttl = '10s' }"),
+        ("duration", "30s"),
+        ("store.data.kind", "fenced-row"),
+        ("worker.A.program", program),
+        ("worker.A.store_timeout", "1s"),
+        ("worker.B.start", "20s"),
+        ("fault", pause),
+    ]);
+    let answer = Answer::of(&document);
+    let cell = |column| answer.cell(&answer.table.rows[0], column);
+    assert_eq!(cell(FixColumn::Fault(LockFault::DelayedWrite)).result, Holds);
+    assert_eq!(cell(FixColumn::OwnRetry).result, Fails);
+    assert!(!replays_otherwise(&document, cell(FixColumn::OwnRetry)));
+}
+
+#[test]
+fn a_job_of_hours_gets_a_result_in_every_cell() {
+    let text = r#"
+        duration = "3h"
+        lock = { kind = "postgres-row", ttl = "1h" }
+        store = [{ name = "data", kind = "unfenced" }]
+        [[worker]]
+        name = "A"
+        renew = { automatic = false }
+        wait = { poll = "1m" }
+        store_timeout = "10000h"
+        program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "90m" }, { write = "data" }] }, { release = "job" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    let answer = Answer::of(&untitled(text, &[]));
+    assert!(answer.table.rows.len() > 2);
+    assert!(
+        answer
+            .table
+            .rows
+            .iter()
+            .flat_map(|row| &row.cells)
+            .all(|cell| cell.as_ref().unwrap().result != Unknown)
+    );
+}
+
+#[test]
+fn every_cell_has_its_first_runs_before_any_has_many() {
+    let mut search = FixSearch::of(&document("double-charge", &[])).unwrap();
+    let crosses = |table: FixTable| {
+        let cells = table.rows.into_iter().flat_map(|row| row.cells).flatten();
+        cells.filter(|cell| cell.result == Fails).count()
+    };
+    let mut early = Vec::new();
+    while !search.advance(250) {
+        early.push(crosses(search.table()));
+    }
+    assert_eq!(early[early.len() * 3 / 4], crosses(search.table()));
 }

@@ -27,7 +27,12 @@ fn checked(edit: (&str, &str)) -> Document {
 }
 
 fn single_fault(document: &Document) -> Fault {
-    let mut search = CounterexampleSearch::new(document, Bounds { faults: 1, ..Bounds::default() }).unwrap();
+    single_fault_of(document, Bounds::default().kinds)
+}
+
+fn single_fault_of(document: &Document, kinds: Vec<FaultKind>) -> Fault {
+    let mut search =
+        CounterexampleSearch::new(document, Bounds { faults: 1, kinds, ..Bounds::default() }).unwrap();
     while !search.advance(u64::MAX) {}
     let scenario = search.result().found.unwrap().document.scenario().unwrap();
     assert_eq!(simulate(&scenario).assessment.data, Data::Damaged);
@@ -98,7 +103,12 @@ fn a_split_before_the_grant_defeats_a_fence_with_the_counter_of_redis() {
     let five = [("lock.nodes", "['n1', 'n2', 'n3', 'n4', 'n5']"), ("lock.wait", "1")];
     for edits in [&[][..], &[("network.delay", "20ms")], &[("lock.down_after", "12s")], &five] {
         let document = edited("double-charge", &[&[FENCE], edits].concat());
-        assert_eq!(single_fault(&document).kind(), FaultKind::Partition, "{edits:?}");
+        // A short failover does the same, and the search finds it first.
+        assert_eq!(
+            single_fault_of(&document, vec![FaultKind::Partition]).kind(),
+            FaultKind::Partition,
+            "{edits:?}"
+        );
         let shown = simulate(&own_cell(&document, LockFault::Partition).run.scenario().unwrap());
         assert_eq!((shown.assessment.data, shown.verdict.token_regressions), (Data::Damaged, 1), "{edits:?}");
         assert!(other_faults(&document).found().is_some(), "{edits:?}");

@@ -1,5 +1,5 @@
 //! Textbook designs with known answers: against pauses on every lock service that can carry them, and against clock jumps,
-//! restarts and failovers. Also the law that the searches agree.
+//! restarts and failovers.
 
 use document::model::FaultKind;
 use document::{Document, Dur};
@@ -85,6 +85,14 @@ impl Design {
         settings.iter().for_each(|(path, value)| document.set(path, value).unwrap());
         document
     }
+}
+
+/// Returns the design with a name such as "NoProtection on etcd", with a lease of 10 s.
+pub(super) fn named(name: &str) -> Option<Document> {
+    let (design, service) = name.split_once(" on ")?;
+    let design =
+        FLAWED.into_iter().chain([Design::FenceRaisedFirst]).find(|known| format!("{known:?}") == design)?;
+    Some(design.on(service, LEASES[1]))
 }
 
 /// Returns the valid combinations of services and leases: all of them in `deep`, and otherwise one lease for each service.
@@ -248,29 +256,6 @@ mod laws {
             }
         }
         assert_eq!(wrong, [""; 0]);
-    }
-
-    /// If the verdict's search, a report or `search` finds damage by one pause, the others do not call the scenario safe.
-    #[test]
-    fn the_searches_agree_on_the_stories() {
-        let every = if sampling::is_deep() { 3 } else { 24 };
-        let (mut exposed, mut wrong) = (0, Vec::new());
-        for case in fencepost_tests::cases().into_iter().step_by(every) {
-            let verdict = safety(&case.document);
-            let is_wrong = match verdict {
-                Safety::Exposed { .. } => {
-                    exposed += 1;
-                    let kinds = [FaultKind::Pause, FaultKind::Partition];
-                    search(&case.document, &kinds, Bounds::default().budget).result.found.is_none()
-                }
-                Safety::Protected(_) => Safety::warning(&case.document).is_some(),
-                Safety::Damaged | Safety::Unknown => false,
-            };
-            if is_wrong {
-                wrong.push(format!("{} {:?}: {verdict:?}", case.story, case.variant));
-            }
-        }
-        assert!(wrong.is_empty() && exposed > 0, "{wrong:#?}");
     }
 }
 

@@ -83,7 +83,7 @@ fn links_end_with_work_that_outlasts_the_scenario() {
     let own = table(&story.document, &[LockTable::OWN], None);
     let intact: Vec<_> = cells(&own).map(|(_, cell)| cell).filter(|cell| !cell.is_unsafe()).collect();
     // A jump of the clock back to an earlier write repeats an id.
-    assert_eq!(intact.len(), 4);
+    assert_eq!(intact.len(), 5);
     for cell in intact {
         let longest = idle(cell.idle_run.as_ref().unwrap_or(&cell.run));
         let is_shown = longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1);
@@ -112,14 +112,20 @@ fn without_a_fence_each_lock_has_its_known_weaknesses() {
         ("kubernetes", &["pause", "delayed-write"]),
         (
             "none",
-            &["pause", "delayed-write", "partition", "clock-jump", "server-failure", "restart", "crash"],
+            &[
+                "pause",
+                "delayed-write",
+                "partition",
+                "clock-jump",
+                "server-failure",
+                "restart",
+                "crash",
+                "shutdown",
+            ],
         ),
     ] {
         assert_eq!(unsafe_under(&UNFENCED, lock), faults, "{lock}");
-        // The holder of this job learns from the promoted replica that its grant is lost, before the next one writes.
-        let loses_only_grant = |fault: &&str| (lock, *fault) == ("redis-replicated", "server-failure");
-        let damaged: Vec<_> = faults.iter().copied().filter(|fault| !loses_only_grant(fault)).collect();
-        assert_eq!(damaging(&UNFENCED, lock), damaged, "{lock}");
+        assert_eq!(damaging(&UNFENCED, lock), faults, "{lock}");
     }
     assert!(cells(&UNFENCED).all(|(lock, cell)| cell.needs_no_fault == (lock == "none")));
 }
@@ -212,7 +218,7 @@ fn no_other_start_is_worse_than_the_cell() {
 }
 
 #[test]
-fn the_faults_have_one_size_and_outlast_the_lease() {
+fn the_faults_outlast_the_lease_unless_only_a_shorter_one_is_as_harmful() {
     let setup = &UNFENCED.0.setup;
     assert_eq!([setup.lease, setup.job, setup.fault], [10, 18, 25].map(Span::from_secs));
     for (lock, cell) in cells(&UNFENCED) {
@@ -222,11 +228,16 @@ fn the_faults_have_one_size_and_outlast_the_lease() {
             match fault {
                 Fault::ClockJump(jump) => assert_eq!(jump.by.0.unsigned_abs(), setup.fault.as_micros()),
                 _ if cell.other_fault().is_some() => {
-                    // A split also outlasts the failover.
+                    // A split can also outlast the failover.
                     let failover = Span::from_secs(if lock == "zookeeper" { 2 } else { 9 });
-                    assert_eq!(fault.span(), Some(Dur(setup.fault + failover)), "{lock}");
+                    assert!(cell.is_unsafe() && fault.span() <= Some(Dur(setup.fault + failover)), "{lock}");
                 }
-                _ if cell.fault == LockFault::Crash => assert_eq!(fault.span(), None),
+                _ if cell.is_unsafe() && fault.span().is_some() => {
+                    assert!(fault.span() <= Some(Dur(setup.fault)), "{lock}");
+                }
+                _ if matches!(cell.fault, LockFault::Crash | LockFault::Shutdown) => {
+                    assert_eq!(fault.span(), None)
+                }
                 _ if cell.fault == LockFault::Restart => {
                     assert_eq!(fault.span(), Some(Dur(Span::from_millis(100))));
                 }
@@ -487,11 +498,12 @@ fn the_conclusion_follows_from_the_cells() {
 fn failover_is_the_worse_of_its_two_columns() {
     let (table, cells) = table(&job(), &["redis", "redis-replicated"], None);
     let (new, released) = (table.report(&cells).json(), table.json(&table.cells()));
-    for (row, worse, data) in [(0, "restart", "damaged"), (1, "server-failure", "intact")] {
+    // A single server that fails for a moment is the same as a restart of all. Of two equal columns, the first is shown.
+    for (row, restart) in [(0, "damaged"), (1, "intact")] {
         let cells = &new["rows"][row]["cells"];
-        assert_eq!(cells["failover"]["data"], data);
+        assert_eq!([&cells["failover"]["data"], &cells["restart"]["data"]], ["damaged", restart]);
         assert_eq!(cells["failover"]["unsafe"], true);
-        assert_eq!(cells["failover"]["link"], cells[worse]["link"]);
+        assert_eq!(cells["failover"]["link"], cells["server-failure"]["link"]);
         assert_eq!(cells["failover"], released["rows"][row]["cells"]["failover"]);
     }
 }

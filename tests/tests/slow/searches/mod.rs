@@ -1,4 +1,4 @@
-//! The searches against known answers, plain runs and each other.
+//! The searches against known answers and plain runs.
 
 mod agreement;
 mod bands;
@@ -9,3 +9,4 @@ mod odds;
 mod pause_lengths;
 mod proven;
 mod repair_cards;
+mod sweep;

@@ -107,7 +107,8 @@ fn a_pause_in_the_middle_of_a_write_is_a_risk() {
 #[test]
 fn a_limit_on_renewals_is_no_risk_from_a_fault() {
     let sheet = sheet(&preset("kafka-consumer", &[]), &[Figure::RiskPause]);
-    assert!((40.0..45.0).contains(&seconds(&sheet, Figure::RiskPause)));
+    let risk = seconds(&sheet, Figure::RiskPause);
+    assert!((40.0..45.0).contains(&risk), "{risk}");
 }
 
 #[test]
@@ -130,8 +131,10 @@ fn a_short_outage_lets_a_waiting_worker_delete_the_lock() {
 #[test]
 fn a_risk_holds_only_for_the_written_starts_if_others_need_no_fault() {
     let keeps_workers = |sets: &[(&str, &str)]| {
-        sheet(&preset("redis", sets), &[Figure::RiskPause]).claims()[0].scope.keeps_workers
+        sheet(&preset("redis", sets), &[Figure::RiskDrift]).claims()[0].scope.keeps_workers
     };
+    // The risk from a pause is always that of the job as it is written.
+    assert!(sheet(&preset("redis", &[]), &[Figure::RiskPause]).claims()[0].scope.keeps_workers);
     assert_eq!((keeps_workers(&[]), keeps_workers(&[("lock.claim", "check-then-set")])), (false, true));
 }
 
