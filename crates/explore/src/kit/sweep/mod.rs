@@ -98,6 +98,8 @@ struct Swept {
     cover: Cover,
     /// The races that this round has bisected.
     races: Vec<Race>,
+    /// True once this round has [moved an overlap](Survey::start_with_write_in_overlap) to a write.
+    has_moved_overlap: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -150,7 +152,17 @@ impl Sweep {
             }
             let cover = if entry.target.is_some() { Cover::new(range) } else { Cover { gaps: Vec::new() } };
             let parts = entry.parts(&survey.calm)?.into();
-            Some((Swept { parts, starts: starts.into(), range, cover, races: Vec::new() }, entry))
+            Some((
+                Swept {
+                    parts,
+                    starts: starts.into(),
+                    range,
+                    cover,
+                    races: Vec::new(),
+                    has_moved_overlap: false,
+                },
+                entry,
+            ))
         };
         let (faults, entries): (Vec<Swept>, Vec<Entry>) = faults.into_iter().filter_map(allowed).unzip();
         let mut sweep = Self {
@@ -232,7 +244,10 @@ impl Sweep {
         kernel::order::by_key(&mut turns, |(turn, _)| *turn);
         self.waiting = turns.into_iter().rev().map(|(_, case)| case).collect();
         self.courses.clear();
-        self.faults.iter_mut().for_each(|fault| fault.races.clear());
+        for fault in &mut self.faults {
+            fault.races.clear();
+            fault.has_moved_overlap = false;
+        }
     }
 
     fn next_case(&mut self) -> Option<Case> {
@@ -315,8 +330,23 @@ impl Sweep {
             // A shorter fault can fail in the same race at another start.
             self.faults.iter_mut().for_each(|fault| fault.races.clear());
             self.record.found = Some(hit.clone());
+        } else if self.sought != Sought::LongestIdle {
+            self.move_overlap(case, &facts);
         }
         hit
+    }
+
+    /// If two workers have held the lock in a run, the same fault comes next at the start with which a write falls into that time.
+    fn move_overlap(&mut self, case: Case, facts: &Facts) {
+        let fault = &mut self.faults[case.fault];
+        let (first, last) = fault.range;
+        if !fault.has_moved_overlap
+            && let Some(at) = self.survey.start_with_write_in_overlap(case.at, facts)
+            && (first..=last).contains(&steps(at))
+        {
+            fault.has_moved_overlap = true;
+            self.waiting.push(Case { at, ..case });
+        }
     }
 
     /// Notes the starts around that of the case with which the run makes the same decisions.

@@ -3,12 +3,13 @@
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
+use scenario::facts::{Facts, Loss};
 
 use super::Survey;
 use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
 use crate::kit::catalogue::{Entry, Inputs, Role};
 use crate::kit::new_fault::Form;
-use crate::kit::timed_fault::is_whole;
+use crate::kit::timed_fault::{is_whole, span, steps};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Start {
@@ -76,6 +77,28 @@ impl Survey {
     /// Returns the starts of round 0.
     pub(crate) fn first_starts(&self, entry: &Entry) -> impl Iterator<Item = Span> {
         self.starts(entry).into_iter().take_while(|start| start.round == 0).map(|start| start.at)
+    }
+
+    /// If a holder has not yet noticed its loss when its successor begins, in the run of a fault from `at`, returns the later
+    /// start with which its next write is due in the middle of that overlap. No moment marks it, because the holder
+    /// learns of the loss by a heartbeat.
+    pub(super) fn start_with_write_in_overlap(&self, at: Span, facts: &Facts) -> Option<Span> {
+        let time = |at: SimTime| Span::from_micros(at.display_micros().unsigned_abs());
+        facts.beliefs.iter().find_map(|hold| {
+            let noticed = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
+            let mut others =
+                facts.beliefs.iter().filter(|next| next.lock == hold.lock && next.worker != hold.worker);
+            let succeeded =
+                others.find(|next| at.max(time(hold.from)) < time(next.from)).map(|next| time(next.from))?;
+            let middle = (succeeded + noticed).scaled(1, 2);
+            let is_next_write = |moment: &&Moment| {
+                moment.kind.who == hold.worker
+                    && matches!(moment.kind.what, Event::Send(_))
+                    && noticed <= moment.at
+            };
+            let write = self.moments.iter().find(is_next_write).filter(|_| succeeded < noticed)?;
+            Some(span(steps(at + write.at.saturating_sub(middle))))
+        })
     }
 
     /// A worker has its own moments. Its clock, and every other process, also has those of the workers that do the job.

@@ -2,8 +2,9 @@
 
 use document::ValueChange;
 use document::model::FaultKind;
-use kernel::Span;
+use kernel::{SimTime, Span};
 use scenario::Trial;
+use scenario::facts::{Write, WriteKind};
 
 use super::goal::{Subject, failures};
 use super::labels::NO_FAULT;
@@ -73,7 +74,18 @@ fn past_the_race(subject: &Subject, shortest: &NewFault, at: Span) -> NewFault {
         let changes =
             [lasting_for_start(&subject.scenario, at), fault.changes(&subject.document, at)].concat();
         let scenario = scenario_with(&subject.document, &changes);
-        scenario.is_some_and(|scenario| Trial::new(&scenario).settle().verdict.corrupting > 0)
+        scenario.is_some_and(|scenario| {
+            let writes = Trial::new(&scenario).settle_with_facts().1.writes;
+            let Some(stale) = writes.iter().position(|write| write.stale && write.accepted) else {
+                return false;
+            };
+            let is_successors = |write: &Write| {
+                write.worker != writes[stale].worker
+                    && write.kind != WriteKind::Raise
+                    && SimTime::ZERO + at < write.at
+            };
+            writes[..stale].iter().any(is_successors)
+        })
     };
     let usual = Lengths::of(&subject.scenario).long;
     if shortest.has_ends() && shortest.size() < Some(usual) && !overwrites(shortest) {

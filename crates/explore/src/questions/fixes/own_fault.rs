@@ -149,7 +149,8 @@ impl<'a> Repaired<'a> {
         Ok(larger)
     }
 
-    /// Ends several faults at one instant, between the moments of the run in which they are `larger`. Returns a cell that fails.
+    /// Ends several faults between the moments of the run in which they are `larger`: at one instant, and as far apart as they
+    /// are written. Returns a cell that fails.
     fn ending_together(
         &self,
         runner: &mut Runner,
@@ -169,14 +170,26 @@ impl<'a> Repaired<'a> {
             let longest = scenario.fault.iter().filter_map(Fault::span).max()?.0;
             Some(lengths_between_moments(Trial::new(&scenario), last_start, longest))
         })?;
-        for length in lengths.unwrap_or_default() {
-            let ending =
-                |(fault, at): &(&Fault, Span)| with_length(fault, (last_start + length).saturating_sub(*at));
-            let changes: Vec<ValueChange> = timed.iter().map(ending).collect();
-            let Some(judged) = runner.settle(&|| scenario_with(&self.document, &changes))? else { continue };
-            let cell = self.cell_of(end_together(&timed, last_start + length), &changes, judged);
-            if cell.result == CellResult::Fails {
-                return Ok(Some(cell));
+        let written_end = |(fault, at): &(&Fault, Span)| *at + fault.span().map_or(Span::ZERO, Span::from);
+        let first_end = timed.iter().map(written_end).min().unwrap_or_default();
+        let have_one_end = timed.iter().all(|fault| written_end(fault) == first_end);
+        for end in lengths.unwrap_or_default().into_iter().map(|length| last_start + length) {
+            let together = timed.iter().map(|(fault, at)| with_length(fault, end.saturating_sub(*at)));
+            let mut cases: Vec<(String, Vec<ValueChange>)> =
+                vec![(end_together(&timed, end), together.collect())];
+            if first_end < end && !have_one_end {
+                let further = end.saturating_sub(first_end);
+                let longer =
+                    timed.iter().filter_map(|(fault, _)| Some(with_length(fault, fault.span()?.0 + further)));
+                let faults: Vec<&Fault> = timed.iter().map(|(fault, _)| *fault).collect();
+                cases.push((resized(&faults, true), longer.collect()));
+            }
+            for (condition, changes) in cases {
+                let judged = runner.settle(&|| scenario_with(&self.document, &changes))?;
+                let cell = judged.map(|judged| self.cell_of(condition, &changes, judged));
+                if cell.as_ref().is_some_and(|cell| cell.result == CellResult::Fails) {
+                    return Ok(cell);
+                }
             }
         }
         Ok(None)
