@@ -14,10 +14,11 @@ use serde_json::{Value, json};
 
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
 use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
+use crate::kit::new_fault::Form;
 use crate::kit::outcome::Failure;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
-use crate::kit::sweep::{Budget, Hit, Query, SHORTEST, Sizes, Survey};
+use crate::kit::sweep::{Budget, Hit, Query, Sizes, Survey};
 use crate::kit::timed_fault::span;
 use crate::kit::violation::Sought;
 
@@ -173,37 +174,38 @@ fn query(survey: &Survey, kinds: &[HolderFault], budget: Budget) -> Query {
     Query::new(faults, Sought::Damage, budget)
 }
 
-/// Searches the shortest pause that does damage, or else the shortest partition. A plain pause is the easiest to follow, so
-/// one just before a message leaves counts only if it is shorter.
+/// Searches the shortest pause that does damage, or else the shortest partition.
 fn examine(runner: &mut Runner, survey: &Arc<Survey>, found: &mut Findings) -> Step<()> {
     let mut is_protected = survey.gets_work_done;
     for kinds in [&[HolderFault::Pause, HolderFault::PauseBeforeSend][..], &[HolderFault::Partition]] {
-        let (mut least, mut has_limit): (Option<Span>, bool) = (None, true);
-        for kind in kinds {
-            let most = least.map_or(Span::FOREVER, |least| least.saturating_sub(SHORTEST));
-            if most < SHORTEST {
-                break;
+        let record =
+            runner.sweep(survey, &|| Query { sizes: Sizes::Least, ..query(survey, kinds, Budget::LIMIT) })?;
+        if let Some(hit) = &record.found {
+            *found = Findings { safety: exposed(hit), is_least: record.rounds >= Budget::LIMIT.rounds };
+            if let Some(plain) = as_plain_pause(runner, survey, hit)? {
+                found.safety = exposed(&plain);
             }
-            let record = runner.sweep(survey, &|| {
-                let mut query = query(survey, &[*kind], Budget::LIMIT);
-                query.faults = query.faults.into_iter().map(|entry| entry.at_most(most)).collect();
-                Query { sizes: Sizes::Least, ..query }
-            })?;
-            if let Some(hit) = &record.found {
-                (least, found.safety) = (hit.fault.size(), exposed(hit));
-            }
-            has_limit &= record.rounds >= Budget::LIMIT.rounds;
-            is_protected &= record.has_found_none();
-        }
-        if least.is_some() {
-            found.is_least = has_limit;
             return Ok(());
         }
+        is_protected &= record.has_found_none();
     }
     if is_protected {
         found.safety = Safety::Protected(survey.lengths.longest);
     }
     Ok(())
+}
+
+/// For a pause just before a message leaves, returns a plain one of the same length that does damage. It is easier to follow.
+fn as_plain_pause(runner: &mut Runner, survey: &Arc<Survey>, hit: &Hit) -> Step<Option<Hit>> {
+    let Some(length) = hit.fault.size().filter(|_| hit.fault.form == Form::PauseBeforeSend) else {
+        return Ok(None);
+    };
+    let record = runner.sweep(survey, &|| {
+        let mut plain = query(survey, &[HolderFault::Pause], Budget::FIRST_ROUND);
+        plain.faults = plain.faults.into_iter().map(|entry| entry.at_most(length)).collect();
+        Query { sizes: Sizes::Longest, ..plain }
+    })?;
+    Ok(record.found.clone())
 }
 
 fn exposed(hit: &Hit) -> Safety {

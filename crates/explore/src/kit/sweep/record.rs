@@ -129,8 +129,8 @@ impl Record {
         self.faults.iter().map(|tried| tried.runs).sum()
     }
 
-    pub(crate) fn is_about_holder(&self) -> bool {
-        self.faults.iter().all(|tried| tried.entry.role == Role::Holder)
+    pub(crate) fn is_about(&self, role: Role) -> bool {
+        self.faults.iter().all(|tried| tried.entry.role == role)
     }
 
     /// Returns the numbers of faults with and without a run.

@@ -7,7 +7,7 @@ use kernel::Span;
 use scenario::Verdict;
 
 use super::part::{Placed, Space, Task};
-use crate::kit::catalogue::Entry;
+use crate::kit::catalogue::{Entry, Role};
 use crate::kit::sweep::Sweep;
 
 /// Faults that remain to be tried.
@@ -81,7 +81,7 @@ impl Plan {
         }
         // No sweep gets further rounds while another lacks its first one.
         let awaits_first_round = self.awaits_first_round();
-        let share = |sweep: &Sweep| if sweep.record.is_about_holder() { Self::HOLDER_FIRST } else { 1 };
+        let share = |sweep: &Sweep| if sweep.record.is_about(Role::Holder) { Self::HOLDER_FIRST } else { 1 };
         let mut order: Vec<usize> = (0..self.sweeps.len()).collect();
         kernel::order::by_key(&mut order, |index| {
             self.sweeps[*index].as_ref().map(|sweep| sweep.work.runs / share(sweep))
@@ -91,7 +91,10 @@ impl Plan {
             .next()
             .is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START)
         {
-            order = vec![0];
+            // The first runs with a fault of a store show whether a worker repeats its write.
+            let of_store =
+                self.sweeps().position(|sweep| sweep.record.is_about(Role::Store) && sweep.work.runs == 0);
+            order.retain(|index| *index == 0 || Some(*index) == of_store);
         }
         let mut tasks = Vec::new();
         for index in order {
