@@ -95,8 +95,10 @@ impl WorstCase {
             Figure::RiskDrift => AddedFault::ClockDrift,
         };
         let is_risk = tolerance.figure.group() == FigureGroup::Risk;
-        let keeps_workers = self.experiment.is_only_swept()
-            || (is_risk && self.experiment.variants.as_ref().is_some_and(|all| all.is_any_unsafe()));
+        // The sweep pauses the workers only as they are written.
+        let is_swept = tolerance.figure == Figure::RiskPause;
+        let keeps_workers =
+            is_risk && self.experiment.variants.as_ref().is_some_and(|all| is_swept || all.is_any_unsafe());
         let duration = self.experiment.claimed_duration();
         let scope = Scope { duration, keeps_workers, ..Scope::of(Varied::Added(fault)) };
         let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });

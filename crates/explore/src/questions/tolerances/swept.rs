@@ -22,13 +22,6 @@ const SERVER_CLOCK_FORWARD: u64 = 0;
 const OWN_CLOCK_FORWARD: u64 = 2;
 
 impl Experiment {
-    /// Returns true if only the sweep decides the figure. Without writes, the job shows no risk, and the small scenario
-    /// stands for it.
-    pub(super) fn is_only_swept(&self) -> bool {
-        let has_job = self.variants.as_ref().is_some_and(|variants| !variants.all.is_empty());
-        self.figure == Figure::RiskPause && has_job && !self.configuration.writes.is_assumed
-    }
-
     /// Returns the sweep of the scenario as it is written, without repeated writes and without a limit on renewals. It has only sizes below `known`, and is
     /// `None` for a figure without one.
     pub(super) fn sweep(&self, known: Option<u64>) -> Option<Sweep> {

@@ -137,7 +137,6 @@ impl WorstCase {
     /// Runs a single simulation, and a bisection if that finds a worse run.
     pub(super) fn run_round(&mut self) {
         let next = match self.stage {
-            _ if self.experiment.is_only_swept() => self.continue_sweep(),
             Stage::Covering => self.cover(),
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
@@ -197,9 +196,7 @@ impl WorstCase {
             self.sweep = None;
             return if self.worst.is_some() || is_complete { Ok(Stage::Done) } else { Err(Stage::CutShort) };
         }
-        // Until then, the figure has no value.
-        let has_value = self.worst.is_some() || is_complete || !self.experiment.is_only_swept();
-        Ok(if has_value { Stage::OwnRuns } else { Stage::First })
+        Ok(Stage::OwnRuns)
     }
 
     /// Tries the next fault during the candidate's first attempt, after the last of the own rounds. Returns the next stage.
