@@ -48,7 +48,8 @@ test("`fix` and `search` return the reports of the command line", async () => {
   assert.ok(found && faults[0].kind === "pause" && verdict.corrupting > 0 && link.startsWith("#v=1&"));
   const none = await search(billing, { kinds: ["clock-jump"], faults: 1, budget: 100 });
   assert.deepEqual([none.found, none.faults, none.verdict, none.link], [false, [], null, null]);
-  assert.ok(none.covered.judged > 0 && none.runs <= 100 && none.sentence.startsWith("No safety violation found"));
+  // The budget ends before each fault has had its first round.
+  assert.ok(none.covered.judged > 0 && none.runs <= 100 && none.sentence.startsWith("Unknown: no safety violation"));
   await assert.rejects(search(billing, { kinds: ["pase"] }), /^ScenarioError: options.kinds: .*did you mean `pause`\?$/);
 });
 
