@@ -34,7 +34,7 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
             - document.querySelector('#fixes').getBoundingClientRect().bottom";
         assert!(page.number(below).await <= 0.0);
         let fence = page.attrs("#remedies tr:has(#remedy-3) td button", "data-result").await;
-        assert_eq!(fence, ["holds", "holds", "holds", "fails", "holds", "holds", "fails"]);
+        assert_eq!(fence, ["holds", "holds", "holds", "fails", "holds", "fails", "holds", "fails"]);
         assert_eq!(findings(&page).await, [""; 0]);
         page.screenshot("look-fixes").await;
 
