@@ -70,7 +70,12 @@ impl Column {
         }
         let records: Vec<&Record> = records.iter().map(|record| &**record).collect();
         let candidates = records.iter().rev().filter_map(|record| record.worst.as_ref());
-        let mut worst = candidates.max_by_key(|hit| hit.badness(&survey.scenario)).cloned();
+        // A lost grant is no damage, so it does not displace the run that shows how a store stops a paused worker.
+        let badness = |hit: &&Hit| match hit.badness(&survey.scenario) {
+            (Harm::LostGrant, is_at_risk) if sought == Sought::Damage => (Harm::None, is_at_risk),
+            badness => badness,
+        };
+        let mut worst = candidates.max_by_key(badness).cloned();
         if let Some(worst) = &mut worst {
             shorten(runner, survey, worst)?;
         }
