@@ -1,7 +1,7 @@
-//! Tells the stale and unlocked writes that damage data from those that a compare-and-set has put in order.
+//! Decides whether a stale or unlocked write is harmless because the store checks versions.
 //!
-//! Such a store accepts the first of two writes, and rejects the second, whoever has the lock. If the versions or epochs of
-//! both are from before their work, nothing is lost or repeated.
+//! Of two writes that are based on the same version, such a store accepts the first and rejects the second, whichever worker
+//! has the lock. Nothing is lost or repeated, provided that both workers have read that version before their work.
 
 use document::model::{Step, Store, StoreKind};
 use kernel::{RecordId, SimTime, Span};

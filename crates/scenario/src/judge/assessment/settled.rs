@@ -231,15 +231,21 @@ impl Assessor<'_> {
         let misses_loss = |worker: &Worker| {
             let client = Client::of(self.scenario, worker);
             let is_unnoticed = |hold: &Hold<'_>| {
+                // A lease can run out without a record of its loss, if nobody else asks for the lock.
+                let lost = hold
+                    .lost
+                    .map(|(lost, _)| lost)
+                    .or_else(|| Some(facts.lease_of(hold.belief)?.end(*end)?.0));
                 hold.belief.worker == process
                     && hold.belief.ended.is_none()
-                    && hold.lost.is_some_and(|(lost, _)| lost + BACKLOG < *end)
+                    && lost.is_some_and(|lost| lost + BACKLOG < *end)
             };
             !client.renews && client.give_up == GiveUp::Never && holds.iter().any(is_unnoticed)
         };
         let is_patient = |worker: &Worker| {
-            let restarts = worker.on_lock_loss == Some(FailureAction::Restart) && !misses_loss(worker);
-            let starts_again = worker.every.is_some() || restarts;
+            // Only the loss of its lock can end the wait, because a busy worker skips its scheduled starts.
+            let goes_on = worker.every.is_some() || worker.on_lock_loss == Some(FailureAction::Restart);
+            let starts_again = goes_on && !misses_loss(worker);
             !worker.repeats_writes() && !starts_again && worker.shutdown.is_none()
         };
         let is_long_over = |block: &Block| {
