@@ -549,7 +549,12 @@ export interface FixTable {
   rows: FixTableRow[];
   /** Sentences about the other columns, and about the assumptions of the cells that hold. */
   notes: string[];
+  /** The first row, also if there is nothing to repair. It then has `clock-drift`, and `other-starts` if the scenario has faults. */
+  as_it_is?: FixTableRow | null;
 }
+
+/** The result of a cell in one word. The four between `damage` and `none-found` mean "no damage, but". */
+export type Mark = "damage" | "granted-twice" | "not-done" | "stuck-lock" | "lost-lock" | "none-found" | "unknown";
 
 export interface FixTableRow {
   /** Index into `fixes`; null for the scenario as it is. */
@@ -563,6 +568,8 @@ export interface FixTableRow {
 
 /** One remedy against one fault. */
 export interface FixCell {
+  /** Unlike `result`, it is not only about `failure`. */
+  mark?: Mark;
   result: CellResult;
   /** The failure that `result` is about. */
   failure: FailureKind;
@@ -596,6 +603,8 @@ export interface FaultCoverage {
   unreached: string[];
   /** False if the search has ended early: at the first failure, or at the end of its budget. */
   complete: boolean;
+  /** False if the job is too long for a run, so that no fault hit its last part. */
+  whole_job?: boolean;
   /** All this in one line. */
   text: string;
 }
@@ -906,6 +915,7 @@ export interface LockRow {
 
 /** The worst results over the starts of a fault. They are null if the lock cannot run with this setup. */
 export interface LockCell {
+  mark?: Mark;
   /** `intact`, `damaged`, or `open` if a run has not settled. */
   data: DataState | null;
   /** True if a run is unsafe or loses a grant, and in a row without a lock. */

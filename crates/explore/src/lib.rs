@@ -31,6 +31,8 @@ pub use kit::added_fault::{HarmfulFault, HolderFault};
 pub use kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
+pub use kit::labels::instruction::instruction as fault_instructions;
+pub use kit::mark::Mark;
 pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
 pub use kit::strip::{Interval, Strip, StripSearch};
@@ -72,6 +74,7 @@ pub use questions::tune::{
 };
 pub use wording::bands::describe_band;
 pub use wording::conclusion::{brief_outlook, conclude, examined, final_headline, with_safety};
+pub use wording::marks::CellText;
 pub use wording::remedy_lines::RemedyLines;
 pub use wording::report;
 

@@ -45,7 +45,7 @@ pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, Va
     let fixes = search.result();
     let mut json = report::fixes_json_with(&fixes, &assumptions);
     report::add_warning(&mut json, fixes.warning(&document).as_ref());
-    json["table"] = search.table().json(&fixes, &document);
+    json["table"] = search.whole_table().json(&fixes, &document);
     Ok(json)
 }
 

@@ -7,6 +7,7 @@ pub(crate) mod claim;
 pub(crate) mod cover;
 pub(crate) mod labels;
 pub(crate) mod least_length;
+pub(crate) mod mark;
 pub(crate) mod new_fault;
 pub(crate) mod outcome;
 pub(crate) mod protection;

@@ -6,6 +6,7 @@ use document::model::Scenario;
 use document::remedies::{Remedy, RemedyKind};
 use scenario::Trial;
 
+use super::outcome::{Failure, gets_work_done};
 use super::remedy_set::{KEY_RETENTION, changes_of, remedy_set};
 use super::trial::scenario_with;
 use super::violation::{Sought, Violation};
@@ -40,7 +41,10 @@ pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Pr
             break;
         }
         let Some(remedies) = remedy_set(document, &check, None) else { continue };
-        let defeats = runs.iter().filter(|run| stays_unsafe(run, &check)).take(fewest).count();
+        if !does_job(document, &remedies) {
+            continue;
+        }
+        let defeats = runs.iter().filter(|run| defeats_check(run, &check)).take(fewest).count();
         if defeats < fewest {
             best = Some(Protection { remedies, defeats });
         }
@@ -48,13 +52,24 @@ pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Pr
     best
 }
 
-/// Takes at most two simulations. A unique key rejects nothing in a run without duplicates.
-fn stays_unsafe(run: &Document, check: &[RemedyKind]) -> bool {
+/// Returns false if a check rejects the job's own writes, as a fence does if they follow the release. Takes one simulation.
+fn does_job(document: &Document, check: &[Remedy]) -> bool {
+    scenario_with(document, &changes_of(check)).is_some_and(|scenario| {
+        let (run, facts) = Trial::new(&scenario).settle_with_facts();
+        gets_work_done(&scenario, &run, &facts)
+    })
+}
+
+/// Returns true if a run with a check has damage, or leaves the job undone. Takes at most two simulations. A unique key rejects nothing in a run without duplicates.
+fn defeats_check(run: &Document, check: &[RemedyKind]) -> bool {
     let has_no_duplicate = |scenario: Scenario| Trial::new(&scenario).settle().verdict.duplicates == 0;
     if check == [RemedyKind::UniqueKey] && run.scenario().is_ok_and(has_no_duplicate) {
         return true;
     }
     let remedies = remedy_set(run, check, None);
     let protected = remedies.and_then(|remedies| scenario_with(run, &changes_of(&remedies)));
-    protected.is_none_or(|scenario| Sought::Damage.settle(&scenario).1 == Some(Violation::Unsafe))
+    protected.is_none_or(|scenario| {
+        let (judged, violation) = Sought::Damage.settle(&scenario);
+        violation == Some(Violation::Unsafe) || Failure::NoProgress.occurs_in(&judged)
+    })
 }

@@ -120,6 +120,8 @@ pub(crate) struct Runner {
     pub(crate) is_limit_strict: bool,
     /// Maximum steps of a run that settles.
     pub(crate) run_max: u64,
+    /// Number of times that the budget of each sweep is quadrupled.
+    pub(crate) extensions: u32,
     /// True if a request was refused for lack of budget.
     pub(crate) is_cut_short: bool,
 }
@@ -252,8 +254,13 @@ impl Runner {
 
     /// Runs a sweep until it is over or has spent the budget, and returns its record.
     pub(crate) fn sweep(&mut self, survey: &Arc<Survey>, query: &dyn Fn() -> Query) -> Step<Arc<Record>> {
-        let record = self.wait_for(&|| Some(Pending::Sweep(Box::new(Sweep::new(survey, query())))))?;
-        Ok(record.unwrap_or_default())
+        let factor = 4_u64.saturating_pow(self.extensions);
+        let start = || {
+            let mut query = query();
+            query.budget.most.steps = query.budget.most.steps.saturating_mul(factor);
+            Some(Pending::Sweep(Box::new(Sweep::new(survey, query))))
+        };
+        Ok(self.wait_for(&start)?.unwrap_or_default())
     }
 
     /// Returns a survey that is made only once; `None` without budget.

@@ -161,6 +161,15 @@ impl Violation {
     }
 }
 
+/// Returns true if a write does damage by [repeating](is_repeat) an earlier one.
+pub(crate) fn has_repeat(facts: &Facts) -> bool {
+    facts
+        .writes
+        .iter()
+        .enumerate()
+        .any(|(index, write)| write.does_damage() && is_repeat(facts, index, write))
+}
+
 /// Returns true if the write with this index only repeats one that its worker sent in the same pass of its program.
 pub(crate) fn is_repeat(facts: &Facts, index: usize, write: &Write) -> bool {
     let is_same_request = |other: &&Write| {

@@ -7,10 +7,12 @@ use document::text::{capitalised, join_words, length, rounded_length};
 use serde_json::{Map, Value, json};
 
 use super::locks::link;
+use super::marks::{CellText, OWN_RETRY, unknown};
 use super::report::set;
 use crate::kit::catalogue::{KINDS, Lengths};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::not_tried;
+use crate::kit::mark::Mark;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::{CellResult, FixCell, FixColumn, FixTable, FixTableRow, Fixes, Purpose};
 use crate::questions::locks::LockFault;
@@ -23,6 +25,29 @@ impl FixColumn {
             Self::OwnFault => "own-fault",
             Self::Fault(fault) => fault.name(),
             Self::OwnRetry => "own-retry",
+            Self::Drift => "clock-drift",
+            Self::OtherStarts => "other-starts",
+        }
+    }
+
+    pub(super) const fn title(self) -> &'static str {
+        match self {
+            Self::ThisRun => "This run",
+            Self::OwnFault => "Other values",
+            Self::Fault(fault) => fault.title(),
+            Self::OwnRetry => "Own retry",
+            Self::Drift => "Clock drift",
+            Self::OtherStarts => "Other starts",
+        }
+    }
+
+    pub(super) const fn noun(self) -> &'static str {
+        match self {
+            Self::ThisRun | Self::OwnFault => "the scenario's own fault",
+            Self::Fault(fault) => fault.noun(),
+            Self::OwnRetry => "the holder's own retry",
+            Self::Drift => "a clock drift",
+            Self::OtherStarts => "another start of the scenario's own faults",
         }
     }
 }
@@ -48,33 +73,17 @@ impl CellResult {
             Self::Fails => "✗",
         }
     }
-
-    const fn word(self) -> &'static str {
-        match self {
-            Self::Holds => "holds",
-            Self::Unknown => "not known",
-            Self::AtRisk => "at risk",
-            Self::Reduced => "fails less",
-            Self::Fails => "fails",
-        }
-    }
 }
 
 impl FixTable {
     /// Returns the heading of a column, in at most two words.
     pub fn title(&self, column: FixColumn) -> String {
-        match column {
-            FixColumn::ThisRun => "This run".to_owned(),
-            FixColumn::OwnFault => match self.own_plural() {
-                Some(plural) if self.own_faults == 1 => {
-                    format!("Other {}", plural.rsplit(' ').next().unwrap_or(plural))
-                }
-                Some(_) => "Other sizes".to_owned(),
-                None => "Other values".to_owned(),
-            },
-            FixColumn::Fault(LockFault::ServerFailure) => "Server fails".to_owned(),
-            FixColumn::Fault(fault) => fault.title().to_owned(),
-            FixColumn::OwnRetry => "Own retry".to_owned(),
+        match self.own_plural() {
+            Some(plural) if column == FixColumn::OwnFault && self.own_faults == 1 => {
+                format!("Other {}", plural.rsplit(' ').next().unwrap_or(plural))
+            }
+            Some(_) if column == FixColumn::OwnFault => "Other sizes".to_owned(),
+            Some(_) | None => column.title().to_owned(),
         }
     }
 
@@ -85,8 +94,10 @@ impl FixTable {
     /// Returns the sentences above the table, for a reader who sees the run as written. They do not change during the search.
     pub fn lead(&self, fixes: &Fixes) -> String {
         let mut sentences = Vec::new();
-        if let Some(run) = fixes.failures.first().filter(|run| !run.condition.is_empty()) {
-            sentences.push(format!("The first column has the run in which {}.", run.condition));
+        if let Some(run) =
+            fixes.failures.first().filter(|run| !run.condition.is_empty() && self.rows.len() > 1)
+        {
+            sentences.push(format!("The remedies are for the run in which {}.", run.condition));
         }
         if fixes.written.is_some_and(|run| run.assessment.is_unsafe) {
             sentences.extend(fixes.flaw.clone());
@@ -107,47 +118,68 @@ impl FixTable {
         let Some(fix) = row.fix.and_then(|index| fixes.fixes.get(index)) else {
             return "As it is".to_owned();
         };
-        let Some((reach, faults)) = row.reach.zip(self.own_plural()) else { return fix.action() };
-        format!("{}: {faults} up to {}", fix.action(), length(reach))
-    }
-
-    /// Explains the marks that the shown columns have: "✓ holds".
-    pub fn legend(&self) -> Vec<String> {
-        let shown = self.shown_columns();
-        let cells =
-            || self.rows.iter().flat_map(|row| shown.iter().filter_map(|column| row.cells[*column].as_ref()));
-        let all = [
-            CellResult::Holds,
-            CellResult::AtRisk,
-            CellResult::Reduced,
-            CellResult::Fails,
-            CellResult::Unknown,
-        ];
-        let used = all.into_iter().filter(|result| cells().any(|cell| cell.result == *result));
-        let mut legend: Vec<String> =
-            used.map(|result| format!("{} {}", result.mark(), result.word())).collect();
-        if cells().any(|cell| cell.is_new) {
-            legend.push("new: worse than without a change".to_owned());
+        let mut label = fix.action();
+        if let Some((reach, faults)) = row.reach.zip(self.own_plural()) {
+            label += &format!(": {faults} up to {}", length(reach));
         }
-        legend
+        let is_newly_stuck =
+            |cell: &FixCell| cell.mark() == Mark::StuckLock && (cell.is_new || cell.has_new_mark);
+        if row.cells.iter().flatten().any(is_newly_stuck) || fixes.new_failure(fix) == Some(Failure::Stuck) {
+            label += " (new: the lock can get stuck)";
+        }
+        if row.cells.iter().flatten().any(|cell| cell.mark() == Mark::NotDone) {
+            label += " (but the job can stay undone)";
+        }
+        label
     }
 
-    /// Returns the sentences below the table: the columns that it does not show, and the assumptions of the cells that hold.
-    pub fn notes(&self, fixes: &Fixes) -> Vec<String> {
-        let mut notes = Vec::new();
-        for result in [CellResult::Fails, CellResult::AtRisk, CellResult::Unknown, CellResult::Holds] {
-            let folded = (0..self.columns.len()).filter(|column| self.common_result(*column) == Some(result));
-            let nouns: Vec<&str> = folded.map(|column| noun(self.columns[column])).collect();
-            if nouns.is_empty() {
-                continue;
+    /// Returns the [shown cell](FixTable::shown_cell) of a column in words; `None` until it is finished.
+    pub fn cell_text(&self, row: &FixTableRow, column: usize, fixes: &Fixes) -> Option<CellText> {
+        let cell = self.shown_cell(row, column)?;
+        let mut text = CellText::new(cell.mark(), cell.text(fixes), cell.covered.as_ref());
+        text.is_new = cell.is_new || cell.has_new_mark;
+        if self.columns[column] == FixColumn::OwnRetry {
+            text.basis = format!("{OWN_RETRY} {}", text.basis).trim_end().to_owned();
+        } else if row.fix.is_some_and(|index| fixes.fixes[index].needs_operator()) && cell.changes.is_none() {
+            text.basis = "The operator acts at a fixed time, which fits only this run.".to_owned();
+        }
+        Some(text)
+    }
+
+    /// Explains the marks that the shown columns have: "✓ none found".
+    pub fn legend(&self) -> Vec<String> {
+        let mut texts = Vec::new();
+        for column in self.shown_columns() {
+            for cell in self.rows.iter().filter_map(|row| self.shown_cell(row, column)) {
+                let is_new = cell.is_new || cell.has_new_mark;
+                texts.push(CellText { is_new, ..CellText::new(cell.mark(), String::new(), None) });
             }
-            let (faults, damage) = (join_words(&nouns, "or"), fixes.noun(Failure::Damage));
-            notes.push(match result {
-                CellResult::Fails => format!("In every row, {faults} causes {damage}."),
-                CellResult::AtRisk => format!("In every row, {faults} puts the data at risk."),
-                CellResult::Holds => format!("No row has {damage} with {faults}."),
-                CellResult::Unknown | CellResult::Reduced => format!("No row has a result for {faults}."),
-            });
+        }
+        CellText::legend(&texts)
+    }
+
+    /// Returns sentences about what the model of the scenario as it is leaves out, if that could change a result. They
+    /// belong above the table.
+    pub fn conditions(&self, fixes: &Fixes) -> Vec<String> {
+        let Some(scenario) = self.scenarios.first() else { return Vec::new() };
+        let left_out = Evidence::with_faults(scenario, &KINDS).condition();
+        fixes.assumed.iter().cloned().chain(left_out).chain(not_tried(scenario)).collect()
+    }
+
+    /// Returns the [remarks](FixTable::remarks) and the [conditions](FixTable::conditions).
+    pub fn notes(&self, fixes: &Fixes) -> Vec<String> {
+        [self.remarks(fixes), self.conditions(fixes)].concat()
+    }
+
+    /// Returns the sentences below the table: the columns that it does not show, its coverage, and the assumptions that
+    /// its remedies add.
+    pub fn remarks(&self, fixes: &Fixes) -> Vec<String> {
+        let mut notes = Vec::new();
+        let folded = (0..self.columns.len()).filter(|column| self.is_folded(*column));
+        let nouns: Vec<&str> = folded.map(|column| self.columns[column].noun()).collect();
+        if !nouns.is_empty() && self.is_filled() {
+            let rows = if self.rows.len() > 1 { " in any row" } else { "" };
+            notes.push(format!("None found{rows} with {}.", join_words(&nouns, "or")));
         }
         let covered = self
             .rows
@@ -155,11 +187,6 @@ impl FixTable {
             .flat_map(|row| row.cells.iter().flatten())
             .filter_map(|cell| cell.covered.as_ref());
         notes.extend(Covered::together(covered).map(|covered| covered.text()));
-        let is_about_data =
-            |column: &usize| matches!(self.columns[*column], FixColumn::Fault(_) | FixColumn::OwnRetry);
-        if self.failure != Some(Failure::Damage) && self.shown_columns().iter().any(is_about_data) {
-            notes.push("The columns of other faults show only their effect on the data.".to_owned());
-        }
         if self.spares_unchecked_store(fixes) {
             notes.push("The workers start as in the scenario; a store that checks nothing would still accept a stale write.".to_owned());
         }
@@ -169,17 +196,16 @@ impl FixTable {
         if self.has_added_rival {
             notes.push("The other faults meet an added second worker.".to_owned());
         }
-        let mut evidence = Evidence::default();
-        for scenario in &self.scenarios {
-            for clause in Evidence::with_faults(scenario, &KINDS).could_do_damage {
-                if !evidence.could_do_damage.contains(&clause) {
-                    evidence.could_do_damage.push(clause);
-                }
+        notes.extend(fixes.limits_of_list());
+        let mut omissions =
+            self.scenarios.iter().map(|scenario| Evidence::with_faults(scenario, &KINDS).could_do_damage);
+        let (as_it_is, mut of_remedies) = (omissions.next().unwrap_or_default(), Evidence::default());
+        for clause in omissions.flatten() {
+            if !as_it_is.contains(&clause) && !of_remedies.could_do_damage.contains(&clause) {
+                of_remedies.could_do_damage.push(clause);
             }
         }
-        notes.extend(self.scenarios.first().and_then(not_tried));
-        notes.extend(fixes.limits_of_list());
-        notes.extend(evidence.condition());
+        notes.extend(of_remedies.condition());
         notes
     }
 
@@ -204,6 +230,7 @@ impl FixTable {
                 "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage && !cell.replaces_own_value(),
                 "at_risk": cell.result == CellResult::AtRisk,
                 "result": cell.result.name(),
+                "mark": cell.mark().name(),
                 "failure": cell.failure.name(),
                 "new": cell.is_new,
                 "text": cell.text(fixes),
@@ -221,48 +248,47 @@ impl FixTable {
                 "cells": self.columns.iter().zip(&row.cells).filter_map(cell).collect::<Map<_, _>>(),
             })
         };
-        json!({
-            "columns": self.shown_columns().into_iter().map(|column| self.columns[column].name()).collect::<Value>(),
-            "rows": self.rows.iter().map(row).collect::<Value>(),
-            "notes": if self.rows.is_empty() { Vec::new() } else { self.notes(fixes) },
-        })
-    }
-}
-
-const fn noun(column: FixColumn) -> &'static str {
-    match column {
-        FixColumn::Fault(fault) => fault.noun(),
-        FixColumn::OwnRetry => "the holder's own retry",
-        FixColumn::ThisRun | FixColumn::OwnFault => "the scenario's own fault",
+        let (mut columns, mut rows, mut notes) = (Vec::new(), Vec::new(), Vec::new());
+        if self.failure.is_some() {
+            columns = self.shown_columns().into_iter().map(|column| self.columns[column].name()).collect();
+            (rows, notes) = (self.rows.iter().map(row).collect(), self.notes(fixes));
+        }
+        json!({ "columns": columns, "rows": rows, "notes": notes, "as_it_is": self.rows.first().map(row) })
     }
 }
 
 impl FixCell {
     /// Returns the result in a sentence: "Damage if the holder is paused."
     pub fn text(&self, fixes: &Fixes) -> String {
-        let noun = fixes.noun(self.failure);
+        let (mark, damage) = (self.mark(), fixes.noun(Failure::Damage));
         let when = if self.condition.is_empty() {
             "in this run".to_owned()
         } else {
             format!("if {}", self.condition)
         };
-        let text = match self.result {
-            CellResult::Holds => format!("no {noun} {when}"),
-            CellResult::Unknown if self.changes.is_none() => "not tried".to_owned(),
-            CellResult::Unknown => "not known: the runs are too long, or one has not settled".to_owned(),
-            CellResult::AtRisk => {
-                format!("no {noun}, but two workers have the lock {when}, and the store checks nothing")
+        let mut text = match mark {
+            Mark::Unknown if self.changes.is_none() => return "Unknown: no run was made.".to_owned(),
+            Mark::Unknown => return unknown(self.covered.as_ref()),
+            Mark::NoneFound => format!("{}: no {} {when}", mark.text(), fixes.noun(self.failure)),
+            Mark::Damage if self.replaces_own_value() => {
+                format!("damage: a worker's late write replaces its newer one {when}")
             }
-            CellResult::Reduced => format!("the {noun} remains in part {when}"),
-            CellResult::Fails if self.replaces_own_value() => {
-                format!("a worker's late write replaces its newer one {when}")
+            Mark::Damage if damage != mark.text() => format!("damage: {damage} {when}"),
+            Mark::GrantedTwice if self.loses_grant() => {
+                format!("no damage, but the service loses a grant {when}")
             }
-            CellResult::Fails => format!("{noun} {when}"),
+            Mark::GrantedTwice if self.result == CellResult::AtRisk => {
+                format!("{} {when}, and the store checks nothing", mark.text())
+            }
+            _ => format!("{} {when}", mark.text()),
         };
-        format!(
-            "{}{}.",
-            if self.is_new { "New: " } else { "" },
-            if self.is_new { text } else { capitalised(&text) }
-        )
+        if self.result == CellResult::Reduced {
+            text += ", though less than before";
+        }
+        if self.is_new || self.has_new_mark {
+            format!("New: {text}.")
+        } else {
+            format!("{}.", capitalised(&text))
+        }
     }
 }

@@ -104,7 +104,10 @@ impl Fixes {
             }
             let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
             let when = if is_later { " but run for longer" } else { "" };
-            let clause = self.clause(run.failure, &run.judged);
+            let mut clause = self.clause(run.failure, &run.judged);
+            if run.origin == Origin::RepeatedWrite {
+                clause = format!("the holder sends its write again, and {clause}");
+            }
             out.push(
                 match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
                     true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),

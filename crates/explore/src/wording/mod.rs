@@ -9,6 +9,7 @@ pub(crate) mod fixes;
 mod frequency;
 mod limits;
 mod locks;
+pub(crate) mod marks;
 mod other_faults;
 mod playground;
 pub(crate) mod remedy_lines;

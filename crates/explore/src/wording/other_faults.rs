@@ -2,15 +2,17 @@
 
 use document::fault_text::FaultDetails;
 use document::model::{At, Fault, FaultKind};
-use document::text::{count, exact_time, join_words, length, rounded_length};
+use document::text::{exact_time, join_words, length, rounded_length};
 use kernel::Span;
 
-use super::counterexample::runs;
-use crate::kit::labels::coverage::Covered;
+use super::marks::OWN_RETRY;
+use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::{IDEMPOTENT, limits};
-use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Singles, single_kinds};
+use crate::kit::mark::Mark;
+use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Summary};
 use crate::questions::safety::Safety;
 
+const RETRY: &str = "A retry does damage";
 const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, lost or duplicated messages, faults of \
                          disks, and a new fault together with any other.";
 
@@ -21,18 +23,20 @@ impl OtherFaultSearch {
     /// Returns the result so far in a few words, such as "A pause of 11 s breaks it".
     pub fn summary(&self) -> String {
         if let Some(found) = self.found() {
-            return if self.is_repeated_write { "A retry writes twice".to_owned() } else { found.summary() };
+            return if self.is_repeated_write { RETRY.to_owned() } else { found.summary() };
         }
-        let summary = if self.has_found_none() && self.scenario.lock.has_replicas_without_lag() {
-            "None found if no replica lags"
-        } else if self.has_found_none() {
-            "None found"
-        } else if self.is_over() {
-            "Could not be decided"
-        } else {
-            Self::CHECKING
-        };
-        summary.to_owned()
+        match self.cell() {
+            Some((_, Mark::Damage)) if self.row.as_ref().is_some_and(|row| row.repeats_write) => {
+                RETRY.to_owned()
+            }
+            Some((column, Mark::GrantedTwice)) => format!("{}: two holders", column.title()),
+            Some((column, Mark::StuckLock)) => format!("{}: a stuck lock", column.title()),
+            Some((column, Mark::NotDone)) => format!("{}: job not done", column.title()),
+            _ if !self.is_over() => Self::CHECKING.to_owned(),
+            _ if !self.has_found_none() => "Unknown".to_owned(),
+            _ if self.scenario.lock.has_replicas_without_lag() => "None found if no replica lags".to_owned(),
+            _ => "None found".to_owned(),
+        }
     }
 
     /// Returns sentences about what the search has found, or else about what it has tried and what it has not.
@@ -50,47 +54,20 @@ impl OtherFaultSearch {
             Safety::Unknown => Vec::new(),
             Safety::Exposed { .. } | Safety::Damaged => vec![self.safety().text()],
         };
-        if let Some(singles) = &self.singles {
-            let mut kinds = single_kinds();
-            kinds.retain(|kind| *kind != FaultKind::Failover || self.scenario.lock.has_failover());
-            details.push(singles_text(singles, &kinds));
-            details.extend(singles.covered.as_ref().map(Covered::text));
-        }
-        if self.is_over() {
-            if self.movable_faults().next().is_some() {
-                details.push(
-                    "The scenario's own faults with a fixed start did no damage at the other starts that were tried.".to_owned(),
-                );
+        if let Some(Summary { worst: (mark, column), repeats_write, covered }) = &self.row {
+            details.push(match mark {
+                Mark::NoneFound if *repeats_write => "No other single fault did damage.".to_owned(),
+                Mark::NoneFound => "No single fault did damage.".to_owned(),
+                _ => format!("With {}: {}.", column.noun(), mark.text()),
+            });
+            if *repeats_write {
+                details.push(OWN_RETRY.to_owned());
             }
-            details.push(NOT_TRIED.to_owned());
-            details.extend(limits(&self.scenario, &single_kinds()));
+            details.extend([covered.text(), NOT_TRIED.to_owned()]);
+            details.extend(limits(&self.scenario, &[KINDS.as_slice(), &[FaultKind::ClockDrift]].concat()));
         }
         details
     }
-}
-
-fn singles_text(singles: &Singles, kinds: &[FaultKind]) -> String {
-    let Singles { judged, unsettled, untried, repeats_write, .. } = *singles;
-    if judged == 0 {
-        return "No run could be judged: the runs do not settle, or the program gets no work done."
-            .to_owned();
-    }
-    let kinds: Vec<&str> = kinds.iter().map(|kind| kind.text().plural).collect();
-    let mut text = format!("Single {} did no damage in {}", join_words(&kinds, "and"), runs(judged));
-    if repeats_write {
-        text += &format!(", except where a holder repeated its own write. {IDEMPOTENT}");
-    } else {
-        text.push('.');
-    }
-    if unsettled > 0 {
-        text += &format!(" Another {} did not settle.", count(unsettled));
-    }
-    if untried > 0 {
-        text += &format!(" The budget did not suffice for {} of these faults.", count(untried));
-    } else if singles.covered.as_ref().is_some_and(|covered| !covered.is_complete) {
-        text += " The budget did not suffice for all their starts.";
-    }
-    text
 }
 
 impl BreakingRun {
@@ -108,7 +85,7 @@ impl BreakingRun {
             Difference::NoFault => return "It breaks even without a fault".to_owned(),
             Difference::Duration => "A longer run".to_owned(),
         };
-        format!("{subject} {}", if self.is_unsafe { "breaks it" } else { "loses the lock" })
+        format!("{subject} {}", if self.is_unsafe { "breaks it" } else { "loses a grant" })
     }
 
     fn sentence(&self) -> String {

@@ -53,7 +53,7 @@ impl Fixes {
     /// Returns the sentences that limit the whole answer: the assumptions of an import, an incomplete list, and what the model leaves out
     /// of a safe result.
     pub fn caveats(&self) -> Vec<String> {
-        let mut sentences = self.limits_of_list();
+        let mut sentences = [self.assumed.clone(), self.limits_of_list()].concat();
         if self.needs_no_fix() || !self.fixes.is_empty() {
             sentences.extend(self.evidence.condition());
         }
@@ -61,7 +61,7 @@ impl Fixes {
     }
 
     pub(super) fn limits_of_list(&self) -> Vec<String> {
-        let mut sentences = self.assumed.clone();
+        let mut sentences = Vec::new();
         if !self.fixes.is_empty() && self.fixes.iter().all(|fix| fix.is_luck) {
             sentences.push("The changes that were found repair this run only by luck.".to_owned());
         }

@@ -52,7 +52,7 @@ impl Answer {
         self.table
             .shown_columns()
             .into_iter()
-            .map(|column| row.cells[column].as_ref().unwrap().result.mark())
+            .map(|column| self.table.shown_cell(row, column).unwrap().mark().sign())
             .collect()
     }
 
@@ -151,9 +151,9 @@ fn the_first_chapter_shows_what_defeats_each_remedy() {
     let rows: Vec<_> = answer.table.rows.iter().map(|row| (answer.kinds(row), answer.marks(row))).collect();
     let expected = [
         (vec![], "✗✗✗✗✗✗✗✗"),
-        (vec![Kind::Versions], "✓✓✓✓✓✓✓✓"),
-        (vec![Kind::UniqueKey], "✓✓✓✓✓✓✓✓"),
-        (vec![Kind::Fence], "✓✓✓✗✓✗✓✗"),
+        (vec![Kind::Versions], "✓!✓!✓!✓✓"),
+        (vec![Kind::UniqueKey], "✓!✓!✓!✓✓"),
+        (vec![Kind::Fence], "✓!✓✗✓✗✓✗"),
         (vec![Kind::Fence, Kind::Etcd], "✓✓✓✓✓✓✓✗"),
         (vec![Kind::StopOnLoss, Kind::CheckBeforeWrite], "✓✗✗✗!✗✓✗"),
         (vec![Kind::LongerLease], "✓✗✗✗✗✗✗✗"),
@@ -199,7 +199,8 @@ fn a_longer_run_shows_a_stuck_lock_only_if_its_cell_has_one() {
     let document = leaders_that_outlast_the_scenario();
     let answer = Answer::of(&document);
     let marks: Vec<_> = answer.table.rows.iter().map(|row| answer.marks(row)).collect();
-    assert_eq!(marks, ["✗✗", "✓✗"]);
+    assert_eq!(answer.shown(), ["this-run", "crash", "own-retry"]);
+    assert_eq!(marks, ["!!✗", "✓!✗"]);
     for row in &answer.table.rows {
         for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
             assert_eq!(
@@ -237,9 +238,13 @@ fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
 fn a_controller_in_an_outage_sees_how_far_a_longer_deadline_reaches() {
     let document = document("k8s-api-restart", &[]);
     let answer = Answer::of(&document);
-    assert_eq!(answer.shown(), ["this-run", "own-fault"], "no remedy changes the other columns");
+    assert_eq!(
+        answer.shown(),
+        ["this-run", "pause", "server-failure"],
+        "the outage is in the column of its kind"
+    );
     let row = &answer.table.rows[1];
-    assert_eq!((answer.kinds(row), answer.marks(row).as_str()), (vec![Kind::LongerDeadline], "✓✗"));
+    assert_eq!((answer.kinds(row), answer.marks(row).as_str()), (vec![Kind::LongerDeadline], "✓✗!"));
     let (reach, mut fixed) = (row.reach.unwrap(), changed(&document, &answer.fixes.fixes[0].changes));
     let id = document.scenario().unwrap().fault[0].id().to_owned();
     let mut losses = |length: Span| -> u64 {

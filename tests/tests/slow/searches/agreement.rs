@@ -144,12 +144,8 @@ fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_
             }
         }
     }
-    // A known weakness of `fix`: another clock jump defeats the remedy that it shows first for the first design.
-    // In the second, a delay does damage too. Its remedy comes first, and says that the clock jump remains.
-    assert_eq!(
-        still_damaged,
-        ["a margin of 2 min", "a server's wall clock"].map(|name| (name, Purpose::Prevent))
-    );
+    // A known weakness of `fix`: another clock jump defeats the remedy that it shows first for this design.
+    assert_eq!(still_damaged, [("a margin of 2 min", Purpose::Prevent)]);
 }
 
 #[test]

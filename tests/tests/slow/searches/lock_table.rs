@@ -443,7 +443,7 @@ fn a_lost_grant_is_unsafe_without_damage() {
     let own = table(&document, &[LockTable::OWN], None);
     let restart = cell(&own, LockTable::OWN, LockFault::Restart);
     assert_eq!((restart.data_text(), restart.data), ("unsafe", Data::Intact));
-    assert!(restart.text().contains("loses a grant if all servers restart; no data is damaged"));
+    assert_eq!(restart.mark(), explore::Mark::GrantedTwice);
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod bands;
 mod blind_spots;
 mod designs;
 mod lock_table;
+mod marks;
 mod odds;
 mod pause_lengths;
 mod proven;

@@ -1,4 +1,4 @@
-//! What a sweep has covered, in one line and as JSON.
+//! The coverage of a sweep, in one line and as JSON.
 
 use document::model::Step;
 use document::text::{count, join_words, possessive, rounded_length};
@@ -22,8 +22,12 @@ pub(crate) struct Covered {
     pub(crate) unsettled: u64,
     /// Steps of the programs that no run has come to, in words.
     pub(crate) unreached: Vec<String>,
+    /// True if this sums up several answers, and some of them have come to those steps.
+    pub(crate) is_reached_elsewhere: bool,
     /// False if the search has ended before each fault had its first round.
     pub(crate) is_complete: bool,
+    /// True if the job is too long for a run, so that no budget makes the search complete.
+    pub(crate) lacks_end_of_job: bool,
 }
 
 /// Names a step: "step 2 of A's shutdown (write to checkpoint)". Loops do not count as steps.
@@ -63,6 +67,7 @@ impl Covered {
         self.runs += other.runs;
         self.unsettled += other.unsettled;
         self.is_complete &= other.is_complete;
+        self.lacks_end_of_job |= other.lacks_end_of_job;
     }
 
     /// Returns what several answers have covered together, with each step that one of them has not reached.
@@ -71,6 +76,7 @@ impl Covered {
         let mut sum = all.next()?.clone();
         for other in all {
             sum.add(other);
+            sum.is_reached_elsewhere |= other.is_reached_elsewhere || other.unreached != sum.unreached;
             for step in &other.unreached {
                 if !sum.unreached.contains(step) {
                     sum.unreached.push(step.clone());
@@ -97,10 +103,11 @@ impl Covered {
         if self.unsettled > 0 {
             text += &format!("; {} did not settle", count(self.unsettled));
         }
+        let none = if self.is_reached_elsewhere { "With some faults, no run" } else { "No run" };
         match self.unreached.as_slice() {
             [] => text + ".",
-            [only] => format!("{text}. No run reached {only}."),
-            [first, others @ ..] => format!("{text}. No run reached {first}, or {} more.", others.len()),
+            [only] => format!("{text}. {none} reached {only}."),
+            [first, others @ ..] => format!("{text}. {none} reached {first}, or {} more.", others.len()),
         }
     }
 
@@ -113,6 +120,7 @@ impl Covered {
             "unsettled": self.unsettled,
             "unreached": self.unreached,
             "complete": self.is_complete,
+            "whole_job": !self.lacks_end_of_job,
             "text": self.text(),
         })
     }
@@ -130,6 +138,8 @@ impl Covered {
             unsettled: saved["unsettled"].as_u64()?,
             unreached: texts("unreached")?,
             is_complete: saved["complete"].as_bool()?,
+            is_reached_elsewhere: false,
+            lacks_end_of_job: saved["whole_job"] == false,
         })
     }
 }

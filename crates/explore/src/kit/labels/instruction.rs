@@ -8,8 +8,8 @@ use scenario::Run;
 use scenario::facts::{Block, SentWrite};
 use scenario::listing::{Position, Program, programs};
 
-/// Returns a sentence for each fault of a run; `None` without faults.
-pub(crate) fn instruction(document: &Document, run: &Run) -> Option<String> {
+/// Returns a sentence for each fault of a document's run, with the line of the program at which it hits; `None` without faults.
+pub fn instruction(document: &Document, run: &Run) -> Option<String> {
     let programs = programs(document, &run.scenario);
     let sentences: Vec<String> =
         run.facts.blocks.iter().map(|block| sentence(&programs, run, block)).collect();

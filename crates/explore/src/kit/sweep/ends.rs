@@ -41,7 +41,9 @@ pub(super) fn sizes_between(
     for phase in phases.iter().filter(|phase| !phase.is_empty()) {
         chosen.push(phase[round % phase.len()]);
         // `max_by_key` returns the last one of several.
-        chosen.extend(phase.iter().rev().max_by_key(|gap| gap.width()).filter(|_| round == 0));
+        if round == 0 {
+            chosen.extend(phase.iter().rev().max_by_key(|gap| gap.width()));
+        }
     }
     let size = |gap: &Gap| {
         let (least, most) = (gap.from.saturating_sub(start), gap.until.saturating_sub(start));

@@ -37,7 +37,7 @@ use super::cover::{Cover, Steps, within};
 use super::new_fault::{Form, NewFault};
 use super::runner::Work;
 use super::timed_fault::{is_whole, span, steps};
-use super::violation::{Harm, Sought};
+use super::violation::{Harm, Sought, has_repeat};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Query {
@@ -208,7 +208,10 @@ impl Sweep {
 
     /// Runs the next case. Returns `None` if the sweep is over.
     pub(crate) fn next(&mut self) -> Option<Hit> {
-        let case = self.upcoming.filter(|_| !self.is_over())?;
+        if self.is_over() {
+            return None;
+        }
+        let case = self.upcoming?;
         let hit = self.run(case);
         self.upcoming = self.next_case();
         if self.is_over() {
@@ -313,7 +316,7 @@ impl Sweep {
         let (scenario, role) = (&self.survey.scenario, self.record.faults[case.fault].entry.role);
         let (violation, harm) =
             (self.sought.violation(&judged, &facts), Harm::of(&judged, &facts, &scenario.lock));
-        let hit = Hit { fault, role, at: case.at, judged, violation, harm };
+        let hit = Hit { fault, role, at: case.at, judged, violation, harm, has_repeat: has_repeat(&facts) };
         let fails = self.sought.is_in(&hit, &facts, trial.topology());
         self.work = self.work.plus(Work::of_run(judged.steps));
         self.record.add(case.fault, &hit, &trial.steps_reached(), scenario);

@@ -10,7 +10,7 @@ pub(super) struct Moment {
     pub(super) kind: Kind,
 }
 
-/// Who did what, with which result.
+/// The process, the event and the result of a moment.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Kind {
     pub(super) who: ProcessId,

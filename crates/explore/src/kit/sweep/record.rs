@@ -1,4 +1,4 @@
-//! What a sweep has run and found. Every answer about one fault is a view of it.
+//! The runs and findings of a sweep. Every answer about one fault is a view of it.
 
 use document::model::{FaultKind, Scenario, Store};
 use kernel::Span;
@@ -21,6 +21,8 @@ pub(crate) struct Hit {
     /// As the query counts it.
     pub(crate) violation: Option<Violation>,
     pub(crate) harm: Harm,
+    /// True if some of its damage comes from a holder that has sent its own write again.
+    pub(crate) has_repeat: bool,
 }
 
 impl Hit {
@@ -55,10 +57,15 @@ impl Hit {
         (self.harm, self.is_at_risk(scenario))
     }
 
-    /// Of harmless runs, one in which a store rejects a stale write shows most.
-    fn rank(&self, scenario: &Scenario) -> impl Ord + use<> {
+    /// Returns what the run means for the work. The greater value is the worse one.
+    pub(crate) fn unavailability(&self) -> impl Ord + use<> {
+        (self.judged.assessment.availability, self.judged.ends_idle, self.judged.longest_idle)
+    }
+
+    /// Of equally bad runs, one that leaves the result open shows most, and then one in which a store rejects a stale write.
+    pub(crate) fn rank(&self, scenario: &Scenario) -> impl Ord + use<> {
         let is_settled = self.judged.assessment.unsettled.is_none();
-        (self.badness(scenario), is_settled, self.judged.verdict.stale_rejected > 0)
+        (self.badness(scenario), self.is_open(), is_settled, self.judged.verdict.stale_rejected > 0)
     }
 }
 
@@ -114,8 +121,7 @@ impl Record {
         if self.idlest.as_ref().is_none_or(|known| idle(hit) > idle(known)) {
             self.idlest = Some(hit.clone());
         }
-        let loss = |hit: &Hit| (hit.judged.assessment.availability, idle(hit));
-        if self.least_available.as_ref().is_none_or(|known| loss(hit) > loss(known)) {
+        if self.least_available.as_ref().is_none_or(|known| hit.unavailability() > known.unavailability()) {
             self.least_available = Some(hit.clone());
         }
         if hit.only_repeats_write() {
@@ -154,6 +160,7 @@ impl Record {
         let mut covered = Covered {
             is_complete: records.iter().all(|record| record.is_complete()),
             unsettled: records.iter().map(|record| record.unsettled).sum(),
+            lacks_end_of_job: records.iter().any(|record| record.runs() > 0 && !record.has_whole_job),
             ..Covered::default()
         };
         let faults = || records.iter().flat_map(|record| &record.faults).filter(|tried| tried.runs > 0);

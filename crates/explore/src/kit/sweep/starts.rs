@@ -96,7 +96,10 @@ impl Survey {
                     && matches!(moment.kind.what, Event::Send(_))
                     && noticed <= moment.at
             };
-            let write = self.moments.iter().find(is_next_write).filter(|_| succeeded < noticed)?;
+            if noticed <= succeeded {
+                return None;
+            }
+            let write = self.moments.iter().find(is_next_write)?;
             Some(span(steps(at + write.at.saturating_sub(middle))))
         })
     }

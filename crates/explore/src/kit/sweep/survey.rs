@@ -16,7 +16,7 @@ use crate::kit::runner::Work;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::trial::changed;
 
-/// What all sweeps of one document share.
+/// The data that all sweeps of one document share.
 #[derive(Debug)]
 pub(crate) struct Survey {
     /// The document without the faults that are swept, and with the [lengthening](Self::lengthening).

@@ -30,7 +30,7 @@ mod shrink;
 
 use std::sync::Arc;
 
-use document::model::{At, Fault, FaultKind};
+use document::model::FaultKind;
 use document::text::{exact_time, join_words, rounded_length};
 use document::{Document, FaultKey, Path, Problems};
 use kernel::{SimTime, Span};
@@ -42,12 +42,12 @@ pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
 use self::shrink::Shrinking;
-pub(crate) use self::shrink::{rounded_up, roundest};
+pub(crate) use self::shrink::rounded_up;
 use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::limits;
 use crate::kit::labels::instruction::instruction;
-use crate::kit::new_fault::{Form, NewFault};
+use crate::kit::new_fault::Form;
 use crate::kit::outcome::Outcome;
 use crate::kit::runner::Work;
 use crate::kit::search::{STEPS_MAX, Search};
@@ -100,20 +100,6 @@ fn sweeps(survey: &Arc<Survey>, faults: Vec<Entry>, sought: Sought, budget: Budg
     faults.chunk_by(|one, next| group(one) == group(next)).map(of_group).collect()
 }
 
-/// Findings of a search with one fault.
-pub(crate) struct SingleFault {
-    /// The document with a violation that another lock or store could prevent.
-    pub(crate) flaw: Option<Document>,
-    /// The fault of that document, and its start; `None` if it needs none. That of all servers names those that it needs.
-    pub(crate) fault: Option<(NewFault, Span)>,
-    /// True if that violation is a lost grant without damage.
-    pub(crate) loses_only_grant: bool,
-    /// A fault after which a worker applies its own write twice.
-    pub(crate) repeat: Option<NewFault>,
-    pub(crate) covered: Covered,
-    pub(crate) work: Work,
-}
-
 /// Search for a [`Counterexample`], which can be interrupted at any time.
 #[derive(Clone, Debug)]
 pub struct CounterexampleSearch {
@@ -130,12 +116,8 @@ pub struct CounterexampleSearch {
     /// Faults to reduce in the next round, and the latest ones that have had their round.
     to_reduce: Option<Shrinking>,
     reduced: Option<Shrinking>,
-    /// The first of the latest faults, before it was reduced.
-    first_fault: Option<NewFault>,
     /// True if a run has shown damage from a repeated write.
     repeats_write: bool,
-    /// The first fault with which that was seen.
-    repeat: Option<NewFault>,
     /// Number of runs with a violation that is not sought.
     other_violations: u64,
     covered: Coverage,
@@ -170,14 +152,14 @@ impl CounterexampleSearch {
         Self::start(document, bounds, Sought::AnyViolation, &|_| true, Budget::ENDLESS)
     }
 
-    /// Starts a search for one fault that ends when it has an answer: after round 0 of its sweeps, or after `runs` runs.
+    /// Starts a search for one fault that ends when it has an answer: after round 0 of its sweeps.
     pub(crate) fn for_one_fault(
         document: &Document,
-        (kinds, runs): (&[FaultKind], u64),
+        kinds: &[FaultKind],
         sought: Sought,
         is_wanted: &dyn Fn(&Entry) -> bool,
     ) -> Result<Self, Problems> {
-        let bounds = Bounds { faults: 1, kinds: kinds.to_vec(), budget: runs };
+        let bounds = Bounds { faults: 1, kinds: kinds.to_vec(), budget: u64::MAX };
         Self::start(document, bounds, sought, is_wanted, Budget::FIRST_ROUND)
     }
 
@@ -234,9 +216,7 @@ impl CounterexampleSearch {
             takeover: Span::ZERO,
             to_reduce: None,
             reduced: None,
-            first_fault: None,
             repeats_write: false,
-            repeat: None,
             other_violations: 0,
             covered: Coverage::default(),
             judged: 0,
@@ -292,40 +272,6 @@ impl CounterexampleSearch {
     /// Returns the number of runs with a violation that is not sought.
     pub(crate) const fn other_violations(&self) -> u64 {
         self.other_violations
-    }
-
-    /// Returns the findings of a search with one fault.
-    pub(crate) fn single_fault(self) -> SingleFault {
-        let (result, search) = self.collected();
-        let has_flaw = search.found().is_some_and(|found| found.goal.is_flaw());
-        let flaw = if has_flaw { result.found.map(|found| found.document) } else { None };
-        let scenario = flaw.as_ref().and_then(|document| document.scenario().ok());
-        let loses_only_grant =
-            scenario.is_some_and(|scenario| !Trial::new(&scenario).settle().assessment.is_unsafe);
-        let reduced = |document: &Document| {
-            let mut parts = document.scenario().ok()?.fault;
-            parts.retain(Fault::enabled);
-            let (mut fault, first) = (search.first_fault.clone()?, parts.first()?);
-            let At::Instant(at) = first.at() else { return None };
-            if let Fault::Delay(delay) = first {
-                fault = fault.resized(delay.extra.0);
-            }
-            if fault.form != Form::Split && fault.on.len() > 1 {
-                fault.on = parts
-                    .iter()
-                    .filter_map(|part| document.get(&Path::fault(part.id(), FaultKey::ON)))
-                    .collect();
-            }
-            Some((NewFault { length: first.span().map(Span::from), ..fault }, at.0))
-        };
-        SingleFault {
-            fault: flaw.as_ref().and_then(reduced),
-            flaw,
-            loses_only_grant,
-            repeat: search.repeat.clone(),
-            covered: search.swept(),
-            work: Work { runs: search.spent.runs, steps: search.spent.steps },
-        }
     }
 
     /// Returns the intermediate or final result.
@@ -446,15 +392,10 @@ impl CounterexampleSearch {
                     self.plan.consider(run.faults, &run.verdict);
                     continue;
                 };
-                let fault = run.faults.first().map(|(fault, _)| fault.clone());
-                if violation == Violation::RepeatedWrite {
-                    self.repeats_write = true;
-                    self.repeat = self.repeat.take().or_else(|| fault.clone());
-                }
+                self.repeats_write |= violation == Violation::RepeatedWrite;
                 if self.found().is_none_or(|known| known.goal < violation)
                     && let Ok((document, ids)) = self.space.with_faults(&run.faults)
                 {
-                    self.first_fault = fault;
                     self.to_reduce = Some(Shrinking::new(violation, self.space.sought, document, ids));
                 }
             }

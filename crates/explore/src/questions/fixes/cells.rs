@@ -7,11 +7,14 @@ use document::model::{Fault, Scenario};
 
 use super::goal::{Goal, Subject};
 use super::own_fault::Repaired;
+use super::system;
 use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::claim::Basis;
 use crate::kit::labels::coverage::Covered;
+use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
-use crate::kit::sweep::Record;
+use crate::kit::sweep::{Hit, Record};
 use crate::kit::trial::{remedied, scenario_with};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
 
@@ -22,28 +25,46 @@ pub(super) struct Columns {
     pub(super) own_faults: Vec<Fault>,
     /// The column of the table of locks that also has the own fault at other starts and sizes.
     pub(super) merged: Option<FixColumn>,
+    /// The column that has faults of the same kind as the own one, whatever its failure.
+    pub(super) own_column: Option<FixColumn>,
 }
 
 impl Columns {
-    pub(super) fn of(subject: &Subject, goal: &Goal) -> Self {
-        let mut own_faults = goal.document.scenario().map(|scenario| scenario.fault).unwrap_or_default();
+    /// Until there is a `goal`, the scenario as written stands for it.
+    pub(super) fn of(subject: &Subject, goal: Option<&Goal>) -> Self {
+        let (document, failure) = match goal {
+            Some(goal) => (&goal.document, Some(goal.run.failure)),
+            None => (&subject.document, subject.written.and_then(|run| Failure::of(run.assessment))),
+        };
+        if failure.is_none() {
+            let all = system::columns(&subject.scenario);
+            return Self { all, own_faults: Vec::new(), merged: None, own_column: None };
+        }
+        let common = system::common_columns(&subject.scenario);
+        let mut own_faults = document.scenario().map(|scenario| scenario.fault).unwrap_or_default();
         own_faults.retain(Fault::enabled);
-        let merged = match &own_faults[..] {
-            [only] if goal.run.failure == Failure::Damage => {
-                LockFault::of_fault(only, &subject.scenario).map(FixColumn::Fault)
-            }
+        let of_kind = match (subject.exposed_in, &own_faults[..]) {
+            (Some(column), _) if common.contains(&column) => Some(column),
+            (_, [only]) => LockFault::of_fault(only, &subject.scenario).map(FixColumn::Fault),
             _ => None,
+        };
+        let has_one_damaging_fault = failure == Some(Failure::Damage) && own_faults.len() == 1;
+        let merged = match of_kind {
+            Some(FixColumn::Fault(_)) if has_one_damaging_fault => of_kind,
+            _ => None,
+        };
+        // The column for crashes also has the failure of a worker's host.
+        let is_worker = |name: &String| subject.scenario.worker.iter().any(|worker| worker.name == *name);
+        let own_column = match &own_faults[..] {
+            [Fault::PowerOff(only)] if is_worker(&only.on) => Some(FixColumn::Fault(LockFault::Crash)),
+            _ => of_kind,
         };
         let mut all = vec![FixColumn::ThisRun];
         if !own_faults.is_empty() || subject.is_chosen {
             all.push(merged.unwrap_or(FixColumn::OwnFault));
         }
-        let others = LockFault::COLUMNS.iter().copied().map(FixColumn::Fault);
-        all.extend(others.filter(|column| Some(*column) != merged));
-        if subject.scenario.worker.iter().any(|worker| !worker.jobs().is_empty() && worker.repeats_writes()) {
-            all.push(FixColumn::OwnRetry);
-        }
-        Self { all, own_faults, merged }
+        all.extend(common.into_iter().filter(|column| Some(*column) != merged));
+        Self { all, own_faults, merged, own_column }
     }
 
     /// Returns the columns that need a search of their own, in order.
@@ -71,6 +92,8 @@ pub(super) struct Remedied {
 pub(super) struct Searched {
     column: FixColumn,
     cell: FixCell,
+    /// The answer from which the cell is made, unless that is about a run to repair.
+    shown: Option<Shown>,
     runs: u64,
 }
 
@@ -97,34 +120,34 @@ impl Remedied {
         self.lock.get_or_init(|| OwnLock::of(self.document.as_ref()?)).as_ref()
     }
 
-    /// Returns true if a pause of a worker does damage. The column for pauses continues from these runs.
+    /// Returns true if a pause of a worker does damage, or can leave the job undone. The column for pauses continues from these runs.
     pub(super) fn fails_with_paused_worker(&self, runner: &mut Runner) -> Step<bool> {
         let Some(lock) = self.lock() else { return Ok(false) };
         let record = lock.under_pauses_of_workers(runner)?;
-        Ok(self.pauses.get_or_init(|| record).found.is_some())
+        let record = self.pauses.get_or_init(|| record);
+        let is_undone = |hit: &Hit| Failure::NoProgress.occurs_in(&hit.judged);
+        Ok(record.found.is_some() || record.least_available.as_ref().is_some_and(is_undone))
     }
 
     pub(super) fn search(
         &self,
         runner: &mut Runner,
-        (subject, goal): (&Subject, &Goal),
+        (subject, goal): (&Subject, Option<&Goal>),
         fix: Option<&Fix>,
         column: FixColumn,
     ) -> Step<Searched> {
-        let of_shown =
-            |shown: Option<Shown>| shown.map_or(FixCell::untried(Failure::Damage), FixCell::of_shown);
-        let mut cell = match column {
-            FixColumn::ThisRun => this_run(runner, goal, fix)?,
-            FixColumn::OwnFault => self.own_fault(runner, goal, fix)?,
-            FixColumn::Fault(fault) => {
-                of_shown(self.lock().map_or(Ok(None), |lock| lock.under(runner, fault, self.pauses.get()))?)
+        let mut shown = None;
+        let mut cell = match (column, goal, &self.document) {
+            (FixColumn::ThisRun, Some(goal), _) => this_run(runner, goal, fix)?,
+            (FixColumn::OwnFault, Some(goal), _) => self.own_fault(runner, goal, fix)?,
+            (_, _, Some(document)) => {
+                shown = system::search(runner, document, self.lock(), column, self.pauses.get())?;
+                shown.clone().map_or(FixCell::untried(Failure::Damage), FixCell::of_shown)
             }
-            FixColumn::OwnRetry => {
-                of_shown(self.lock().map_or(Ok(None), |lock| lock.under_own_retry(runner))?)
-            }
+            (_, _, None) => FixCell::untried(Failure::Damage),
         };
         cell.end_with_work(runner, subject, fix.map_or(&[], |fix| &fix.changes))?;
-        Ok(Searched { column, cell, runs: runner.spent.runs })
+        Ok(Searched { column, cell, shown, runs: runner.spent.runs })
     }
 
     fn own_fault(&self, runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
@@ -175,6 +198,12 @@ impl Cells {
         self.searched.iter().find(|searched| searched.column == column).map(|searched| &searched.cell)
     }
 
+    /// Returns the answers of those columns that have one, in their order.
+    pub(super) fn shown(&self, columns: &[FixColumn]) -> Vec<(FixColumn, Shown)> {
+        let searched = |column: &FixColumn| self.searched.iter().find(|searched| searched.column == *column);
+        columns.iter().filter_map(|column| Some((*column, searched(column)?.shown.clone()?))).collect()
+    }
+
     /// Returns the cell of a column with all that is known about it, or `None` until that is complete. `all` are the cells of
     /// all rows, those of the scenario as it is first.
     pub(super) fn cell(
@@ -205,14 +234,21 @@ impl Cells {
         let covered = Covered::together(
             self.get(column).into_iter().chain(&others).filter_map(|cell| cell.covered.as_ref()),
         );
+        let is_unknown = self.get(column).into_iter().chain(&others).any(|cell| cell.mark() == Mark::Unknown);
+        let badness = |cell: &FixCell| (cell.result, cell.mark());
         let mut cell = others
             .into_iter()
-            .fold(cell, |worst, other| if other.result > worst.result { other } else { worst });
+            .fold(cell, |worst, other| if badness(&other) > badness(&worst) { other } else { worst });
         cell.covered = covered;
+        if is_unknown {
+            cell.least_mark = cell.least_mark.max(Mark::Unknown);
+        }
         // The first row's own fault is not varied, and a fix that makes those runs worse is not listed.
         if fix.is_some() && column != FixColumn::OwnFault {
             let before = all.first()?.cell(column, columns, None, all)?;
             let has_worse_failure = before.result == CellResult::Fails && cell.failure < before.failure;
+            cell.has_new_mark =
+                before.mark() == Mark::NoneFound && !matches!(cell.mark(), Mark::NoneFound | Mark::Unknown);
             cell.is_new = match cell.result {
                 CellResult::Fails => {
                     matches!(before.result, CellResult::Holds | CellResult::AtRisk) || has_worse_failure
@@ -231,9 +267,16 @@ impl Cells {
         }
         let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
         let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
+        let undone = self.get(FixColumn::Fault(LockFault::Pause)).and_then(FixCell::undone);
         // A cell has only one run. That can hide that the fix needs every server, or the pause that decides its purpose.
-        let is_kept = |run: &FailedRun| run.origin == Origin::New || run.pauses_worker();
+        let is_kept = |run: &FailedRun| {
+            run.origin == Origin::New || run.pauses_worker() || Some(run) == undone.as_ref()
+        };
         let kept: Vec<_> = fix.still_breaks.drain(..).filter(is_kept).collect();
+        // Samples of the varied values can be few. They make a claim only if the sweep of those faults agrees.
+        if self.get(FixColumn::OwnFault).is_none_or(|swept| swept.result != CellResult::Holds) {
+            fix.claims.retain(|claim| !matches!(claim.basis, Basis::Sampled(_)));
+        }
         for cell in &cells {
             if let Some(mut run) = cell.failed.clone() {
                 if cell.is_new && run.origin == Origin::Remains {

@@ -1,98 +1,59 @@
-//! Asks `search` for one fault that does damage to a scenario whose own faults do none.
+//! Takes a run to repair from the first row of the table, for a scenario whose own faults do no damage.
 
 use document::ValueChange;
-use document::model::FaultKind;
-use kernel::{SimTime, Span};
-use scenario::Trial;
-use scenario::facts::{Write, WriteKind};
 
-use super::goal::{Subject, failures};
+use super::goal::Subject;
 use super::labels::NO_FAULT;
 use super::variations::Range;
-use crate::kit::catalogue::{KINDS, Lengths, Role};
-use crate::kit::labels::faults;
-use crate::kit::new_fault::{NewFault, faults_of};
-use crate::kit::shown_run::lasting_for_start;
-use crate::kit::trial::scenario_with;
-use crate::kit::violation::Sought;
-use crate::questions::counterexample::{CounterexampleSearch, SingleFault};
+use super::{Failure, FixColumn, Origin};
+use crate::kit::mark::Mark;
+use crate::questions::locks::Shown;
 
-/// Number of runs for a scenario with a failure, whose table has all faults anyway.
-const PAUSE_RUNS: u64 = 200;
-
-/// Starts the search with the faults of the table. Beside a failure, it tries only pauses. Returns `None` if the document
-/// allows no fault.
-pub(super) fn search(subject: &Subject, steps: u64) -> Option<CounterexampleSearch> {
-    let has_failure = !failures(subject, &subject.written?).is_empty();
-    let faults = if has_failure { (&[FaultKind::Pause][..], PAUSE_RUNS) } else { (&KINDS[..], u64::MAX) };
-    let search =
-        CounterexampleSearch::for_one_fault(&subject.document, faults, Sought::AnyViolation, &|_| true);
-    Some(search.ok()?.with_budget(steps))
-}
-
-/// A run that does damage with other faults than those of the document.
+/// A run that fails with other faults than those of the document.
 #[derive(Clone, Debug)]
 pub(super) struct Exposure {
+    pub(super) failure: Failure,
+    pub(super) origin: Origin,
     pub(super) condition: String,
     pub(super) changes: Vec<ValueChange>,
     pub(super) has_fault: bool,
-    /// All starts of its fault; `None` also if several servers have it.
+    /// All starts of its fault; `None` if that needs further changes of the document.
     pub(super) range: Option<Range>,
 }
 
 impl Exposure {
-    pub(super) fn of(subject: &Subject, found: &SingleFault) -> Option<Self> {
-        let document = found.flaw.as_ref()?;
-        let Some((fault, at)) = &found.fault else {
-            return Some(Self {
-                condition: NO_FAULT.to_owned(),
-                changes: faults_of(document),
-                has_fault: false,
-                range: None,
-            });
-        };
-        if fault.other_side.is_empty() && fault.on.len() > 1 {
-            let condition = faults::clause(fault, Role::Servers);
-            let changes = [lasting_for_start(&subject.scenario, *at), faults_of(document)].concat();
-            return Some(Self { condition, changes, has_fault: true, range: None });
+    /// Returns the run of the first cell with damage that a lock or a fence could prevent, and its column. One in which no
+    /// write is repeated comes first, because remedies for the repeat would distract from those for the fault.
+    pub(super) fn of_damage(subject: &Subject, row: &[(FixColumn, Shown)]) -> Option<(FixColumn, Self)> {
+        let damaged = row.iter().filter(|(_, shown)| shown.mark == Mark::Damage && !shown.is_own_retry);
+        let (column, shown) =
+            damaged.min_by_key(|(_, shown)| shown.added.as_ref().is_some_and(|hit| hit.has_repeat))?;
+        let mut exposure = Self::of(shown, Failure::Damage);
+        if let Some(changes) = shown.without_fault.clone() {
+            exposure = Self { condition: NO_FAULT.to_owned(), changes, has_fault: false, ..exposure };
+        } else if let Some(hit) = &shown.added
+            && !shown.has_added_rival
+            && (hit.fault.on.len() == 1 || !hit.fault.other_side.is_empty())
+            && let Some(range) = Range::of_added(subject, &hit.fault, hit.at)
+        {
+            let (condition, changes) = (range.condition(hit.at), range.changes(hit.at));
+            exposure = Self { condition, changes, range: Some(range), ..exposure };
         }
-        let range = Range::of_added(subject, &past_the_race(subject, fault, *at), *at)?;
-        let start = range.added_start()?;
-        Some(Self {
-            condition: range.condition(start),
-            changes: range.changes(start),
-            has_fault: true,
-            range: Some(range),
-        })
+        Some((*column, exposure))
     }
-}
 
-/// Returns a fault with its usual length if only that lets a stale write arrive after one of the successor. With the shortest
-/// fault it can arrive before. A version check then rejects the successor, and would seem to be no remedy.
-fn past_the_race(subject: &Subject, shortest: &NewFault, at: Span) -> NewFault {
-    let overwrites = |fault: &NewFault| {
-        let changes =
-            [lasting_for_start(&subject.scenario, at), fault.changes(&subject.document, at)].concat();
-        let scenario = scenario_with(&subject.document, &changes);
-        scenario.is_some_and(|scenario| {
-            let writes = Trial::new(&scenario).settle_with_facts().1.writes;
-            let Some(stale) = writes.iter().position(|write| write.stale && write.accepted) else {
-                return false;
-            };
-            let is_successors = |write: &Write| {
-                write.worker != writes[stale].worker
-                    && write.kind != WriteKind::Raise
-                    && SimTime::ZERO + at < write.at
-            };
-            writes[..stale].iter().any(is_successors)
-        })
-    };
-    let usual = Lengths::of(&subject.scenario).long;
-    if shortest.has_ends() && shortest.size() < Some(usual) && !overwrites(shortest) {
-        let longer = shortest.resized(usual);
-        if overwrites(&longer) {
-            return longer;
-        }
+    /// Returns the run of the worst other cell that a remedy could repair, and its column.
+    pub(super) fn of_other_failure(row: &[(FixColumn, Shown)]) -> Option<(FixColumn, Self)> {
+        let failing = row.iter().filter_map(|(column, shown)| {
+            let failure = shown.mark.failure().filter(|failure| failure.occurs_in(&shown.judged))?;
+            Some((*column, Self::of(shown, failure)))
+        });
+        failing.min_by_key(|(_, exposure)| exposure.failure)
     }
-    shortest.clone()
+
+    fn of(shown: &Shown, failure: Failure) -> Self {
+        let (condition, changes) = (shown.condition.clone(), shown.changes.clone());
+        let origin = if shown.is_own_retry { Origin::RepeatedWrite } else { Origin::Remains };
+        Self { failure, origin, condition, changes, has_fault: true, range: None }
+    }
 }

@@ -9,7 +9,7 @@ use scenario::{Assessment, Data, Judged, Trial};
 use super::cost::without_faults;
 use super::exposure::Exposure;
 use super::variations::{Range, shares, with_length};
-use super::{Cost, FailedRun, Failure, Origin, Shares};
+use super::{Cost, FailedRun, Failure, FixColumn, Origin, Shares};
 use crate::kit::bisect::bisect;
 use crate::kit::catalogue::Lengths;
 use crate::kit::labels::faults::noun;
@@ -27,8 +27,10 @@ pub(super) struct Subject {
     pub(super) is_chosen: bool,
     /// True if the ranges are those of a fault from the catalogue, which could be any longer.
     pub(super) has_added_fault: bool,
-    /// A run with damage that the ranges do not have.
+    /// A run with a failure that the ranges do not have.
     pub(super) exposure: Option<Exposure>,
+    /// The cell of the first row from which the first run to repair is taken.
+    pub(super) exposed_in: Option<FixColumn>,
     /// True if the scenario's own faults only cause a takeover that works, and another fault does damage.
     pub(super) is_by_design: bool,
     /// The checks that the stores could get, the most usual one first.
@@ -161,18 +163,19 @@ pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Optio
 
 /// Returns the goal for a run with other faults than the document's.
 pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposure) -> Step<Option<Goal>> {
-    let Exposure { condition, changes, has_fault, .. } = exposure.clone();
+    let Exposure { failure, origin, condition, changes, has_fault, .. } = exposure.clone();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let Some(judged) = runner.settle(&|| document.scenario().ok())? else { return Ok(None) };
-    let run = FailedRun::example(Failure::Damage, condition, changes, judged, Origin::Remains);
+    let run = FailedRun::example(failure, condition, changes, judged, origin);
+    let needs_protection = has_fault && failure == Failure::Damage;
     Ok(Some(Goal {
         run,
         document,
         fault: None,
         other_starts: Vec::new(),
-        is_open_ended: has_fault,
+        is_open_ended: needs_protection,
         outlasts_lease: outlasts_lease(&subject.scenario),
-        needs_protection: has_fault,
+        needs_protection,
     }))
 }
 

@@ -6,11 +6,14 @@ use document::text::{capitalised, exact_time, join_words, length, rounded_length
 use kernel::Span;
 use scenario::Judged;
 
+use super::FixColumn;
 use super::goal::Subject;
 use crate::kit::catalogue::Role;
+use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults::{self, IDEMPOTENT, noun};
-use crate::kit::new_fault::NewFault;
-use crate::questions::counterexample::SingleFault;
+use crate::kit::sweep::Hit;
+use crate::kit::violation::Harm;
+use crate::questions::locks::Shown;
 
 pub(crate) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
 pub(crate) const NO_FAULT: &str = "no fault occurs";
@@ -70,28 +73,24 @@ pub(crate) fn name(remedies: &[Remedy]) -> String {
     if remedies[0].kind == RemedyKind::Etcd { phrase(remedies) } else { capitalised(&phrase(remedies)) }
 }
 
-/// Says what a scenario without a failure does not show. `search` has looked for another fault, and `lost_grant` is one
-/// that violates safety without damage.
-pub(super) fn left_out(
-    subject: &Subject,
-    run: &Judged,
-    search: &SingleFault,
-    lost_grant: Option<&NewFault>,
-) -> Option<String> {
+/// Says what a scenario without a failure of its own does not show. `row` is the first one of the table, unless one of its
+/// runs is repaired.
+pub(super) fn left_out(subject: &Subject, run: &Judged, row: &[(FixColumn, Shown)]) -> Option<String> {
     let (scenario, mut out) = (&subject.scenario, Vec::new());
     if subject.is_by_design {
         out.push("After the scenario's own crash, the takeover works as designed.".to_owned());
     }
-    if search.flaw.is_none() {
-        out.extend(
-            search.repeat.iter().map(|fault| format!("{} {IDEMPOTENT}", faults::repeated_write(fault))),
-        );
-        if let Some(fault) = lost_grant {
+    if let Some(covered) = Covered::together(row.iter().map(|(_, shown)| &shown.covered)) {
+        let runs = || row.iter().filter_map(|(_, shown)| shown.added.as_ref());
+        if let Some(repeat) = runs().find(|hit| hit.only_repeats_write()) {
+            out.push(format!("{} {IDEMPOTENT}", faults::repeated_write(&repeat.fault)));
+        }
+        if let Some(Hit { fault, .. }) = runs().find(|hit| hit.harm == Harm::LostGrant) {
             let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));
             out.push(format!("If {clause}{size}, the lock service loses a grant."));
         }
-        out.push(search.covered.text());
-        out.extend((!search.covered.is_complete).then(|| NOT_ALL_TRIED.to_owned()));
+        out.push(covered.text());
+        out.extend((!covered.is_complete).then(|| NOT_ALL_TRIED.to_owned()));
         out.extend(faults::not_tried(scenario));
     }
     if run.longest_idle > Span::from_secs(1) && scenario.fault.iter().any(Fault::enabled) {

@@ -1,7 +1,7 @@
 //! Remedies for damage, a lost lock, a stuck lock and a job without progress.
 //!
-//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If no data is damaged, it asks
-//! [`CounterexampleSearch`](crate::CounterexampleSearch) for one fault that does damage. It simulates the
+//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If no data is damaged, it searches
+//! the first row of its table for one fault that does damage. It simulates the
 //! entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
 //! Those that help get the cells of a [`FixTable`]: other starts and sizes of the faults, and other faults. The results decide
 //! their order. The catalogue states their [`Purpose`].
@@ -34,6 +34,7 @@ mod price;
 mod purpose;
 mod rows;
 mod search;
+pub(crate) mod system;
 mod table;
 mod tuned;
 mod variations;

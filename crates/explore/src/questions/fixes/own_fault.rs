@@ -11,6 +11,7 @@ use scenario::{Judged, Trial};
 
 use super::goal::Goal;
 use super::labels::{end_together, lasts, resized, starts_at};
+use super::system::at_other_starts;
 use super::table::{CellResult, FixCell};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
@@ -51,13 +52,7 @@ pub(super) fn fails_at_another_start(
         Survey::of_own_fault(&document, only)
     })?;
     let Some(survey) = own else { return Ok(false) };
-    let query = || {
-        let as_written = survey.entries.iter().take(1).map(|entry| entry.clone().with_own_length()).collect();
-        Query {
-            sizes: Sizes::Longest,
-            ..Query::new(as_written, Sought::Failure(goal.run.failure), Budget::LIMIT)
-        }
-    };
+    let query = || at_other_starts(&survey, Sought::Failure(goal.run.failure), Budget::LIMIT);
     Ok(runner.sweep(&survey, &query)?.found.is_some())
 }
 
@@ -162,9 +157,10 @@ impl<'a> Repaired<'a> {
         };
         let timed: Vec<(&Fault, Span)> =
             faults.iter().filter_map(|fault| Some((*fault, start_of(fault)?))).collect();
-        let Some(last_start) = timed.iter().map(|(_, at)| *at).max().filter(|_| timed.len() > 1) else {
+        if timed.len() < 2 {
             return Ok(None);
-        };
+        }
+        let last_start = timed.iter().map(|(_, at)| *at).max().unwrap_or_default();
         let lengths = runner.ask(&|| {
             let scenario = scenario_with(&self.document, larger)?;
             let longest = scenario.fault.iter().filter_map(Fault::span).max()?.0;
@@ -214,8 +210,8 @@ impl<'a> Repaired<'a> {
         let Some(judged) = runner.settle(&|| scenario_with(&self.document, &own))? else { return Ok(None) };
         let mut cell = self.cell_of(String::new(), &own, judged);
         let Some(run) = &mut cell.failed else { return Ok(None) };
-        let length =
-            hit.fault.length.filter(|_| matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend));
+        let varies_length = matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend);
+        let length = if varies_length { hit.fault.length } else { None };
         let reach =
             if run.failure == self.goal.run.failure { self.reach(runner, swept, lock)? } else { None };
         run.condition = match (length, hit.fault.size().zip(size_of(fault))) {

@@ -10,11 +10,13 @@ use super::own_fault::Reach;
 use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
 use crate::kit::labels::coverage::Covered;
+use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::shown_run::{end_of_work, lasting_until};
 use crate::questions::locks::{LockFault, Shown};
 
-/// The remedies of a [`FixSearch`](super::FixSearch) against faults. It has no rows if there is nothing to repair.
+/// The remedies of a [`FixSearch`](super::FixSearch) against faults. That of [`FixSearch::table`](super::FixSearch::table)
+/// has no rows if there is nothing to repair.
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct FixTable {
@@ -23,6 +25,10 @@ pub struct FixTable {
     pub rows: Vec<FixTableRow>,
     /// The failure of [`FixColumn::ThisRun`].
     pub(crate) failure: Option<Failure>,
+    /// True if that run is not the scenario as written.
+    pub(crate) is_about_other_run: bool,
+    /// The column that shows [`FixColumn::OwnFault`] too, because it has faults of that kind.
+    pub(crate) own_column: Option<FixColumn>,
     /// Number of faults in that run.
     pub(crate) own_faults: usize,
     /// Kind of the one whose length decides about the failure, or else of the first one.
@@ -49,6 +55,10 @@ pub enum FixColumn {
     /// A holder gets no answer from a store in time, and sends its write again, or its late write replaces its newer one. The
     /// other columns leave that out.
     OwnRetry,
+    /// A clock that runs fast or slow. Only a table without a run to repair has this column and the next one.
+    Drift,
+    /// The scenario's own faults at other starts.
+    OtherStarts,
 }
 
 /// A row of a [`FixTable`].
@@ -92,6 +102,10 @@ pub struct FixCell {
     pub condition: String,
     /// Changes of the examined document that give the run, with those of the remedy. `None` if no run was made.
     pub changes: Option<Vec<ValueChange>>,
+    /// The mark that the cell has unless its result gives a worse one.
+    pub(super) least_mark: Mark,
+    /// True if it has a mark other than "none found" only with the remedy.
+    pub(crate) has_new_mark: bool,
     pub(super) judged: Option<Judged>,
     /// The end of the holder's work, if the run is shown only up to there.
     pub(super) end_of_work: Option<Span>,
@@ -104,6 +118,37 @@ pub struct FixCell {
 }
 
 impl FixCell {
+    /// Returns the result in one word. Unlike `result`, it is not only about the cell's `failure`.
+    pub fn mark(&self) -> Mark {
+        let of_result = match self.result {
+            CellResult::Holds => Mark::NoneFound,
+            CellResult::Unknown => Mark::Unknown,
+            CellResult::AtRisk => Mark::GrantedTwice,
+            CellResult::Reduced | CellResult::Fails => Mark::of_failure(self.failure),
+        };
+        of_result.max(self.least_mark)
+    }
+
+    /// Returns the cell's run if it does no damage, but leaves the job undone.
+    pub(super) fn undone(&self) -> Option<FailedRun> {
+        let (judged, failure) = (self.judged?, Failure::NoProgress);
+        if self.mark() != Mark::NotDone || !failure.occurs_in(&judged) {
+            return None;
+        }
+        Some(FailedRun::example(
+            failure,
+            self.condition.clone(),
+            self.changes.clone()?,
+            judged,
+            Origin::Remains,
+        ))
+    }
+
+    /// Returns true if the lock service loses a grant in the cell's run.
+    pub(crate) fn loses_grant(&self) -> bool {
+        self.judged.is_some_and(|run| run.verdict.lost_acks > 0)
+    }
+
     /// Returns the examined document with the [changes](FixCell::changes) of a cell, and without the parts that describe another
     /// run. Returns `None` if the changes were made for another document.
     pub fn run(document: &Document, changes: &[ValueChange]) -> Option<Document> {
@@ -126,6 +171,8 @@ impl FixCell {
             is_new: false,
             condition: String::new(),
             changes: None,
+            least_mark: Mark::NoneFound,
+            has_new_mark: false,
             judged: None,
             end_of_work: None,
             failed: None,
@@ -163,8 +210,9 @@ impl FixCell {
         }
         let result =
             if judged.assessment.unsettled.is_some() { CellResult::Unknown } else { CellResult::Holds };
+        let least_mark = Mark::of_undamaged(&judged);
         let (data, changes, judged) = (judged.assessment.data, Some(changes), Some(judged));
-        Self { result, data, condition, changes, judged, ..Self::untried(failure) }
+        Self { result, data, condition, changes, least_mark, judged, ..Self::untried(failure) }
     }
 
     pub(super) fn of_shown(shown: Shown) -> Self {
@@ -178,13 +226,13 @@ impl FixCell {
             );
             return Self { covered: Some(shown.covered), ..Self::of_failed(run) };
         }
+        let pause = shown.pause_of_worker();
         let mut cell = Self::of_run(Failure::Damage, shown.condition, shown.changes, shown.judged);
-        cell.covered = Some(shown.covered);
+        (cell.least_mark, cell.covered) = (shown.mark, Some(shown.covered));
         if let Some(run) = &mut cell.failed {
-            if shown.pause_of_worker.is_some() {
+            if pause.is_some() {
                 let scope = Scope::of(Varied::Added(AddedFault::Pause));
-                run.claim = Claim::of_size(scope, Failure::Damage, shown.pause_of_worker)
-                    .shown_by(run.changes.clone());
+                run.claim = Claim::of_size(scope, Failure::Damage, pause).shown_by(run.changes.clone());
             }
             return cell;
         }
@@ -196,7 +244,7 @@ impl FixCell {
         Self { data: shown.data, claims: shown.claims, ..cell }
     }
 
-    /// Ends a run that does not fail with the holder's work, if a longer one would look stuck.
+    /// Ends a run with the holder's work, if a longer one would look stuck although the cell is not about that.
     pub(super) fn end_with_work(
         &mut self,
         runner: &mut Runner,
@@ -204,7 +252,7 @@ impl FixCell {
         remedy: &[ValueChange],
     ) -> Step<()> {
         if let Some(judged) = self.judged
-            && self.result != CellResult::Fails
+            && !matches!(self.mark(), Mark::Damage | Mark::NotDone | Mark::StuckLock)
             && !judged.ends_idle
             && judged.end > SimTime::ZERO + subject.scenario.duration.0
         {
@@ -217,36 +265,72 @@ impl FixCell {
         Ok(())
     }
 
-    /// Puts the changes of the remedy first, and lets the run last until it has its result.
+    /// Adds the changes of the remedy, and lets the run last until it has its result.
     pub(super) fn finished(mut self, remedy: &[ValueChange], scenario: &Scenario) -> Self {
+        let is_stuck = self.failure == Failure::Stuck || self.mark() == Mark::StuckLock;
         if let Some((changes, judged)) = self.changes.as_mut().zip(self.judged) {
-            changes.splice(..0, remedy.iter().cloned());
+            // The change that adds a second worker replaces all workers, so it must not follow the remedy.
+            let place =
+                changes.iter().position(|change| change.path == "worker").map_or(0, |rival| rival + 1);
+            changes.splice(place..place, remedy.iter().cloned());
             let settled = judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_millis(1));
             let end = self.end_of_work.unwrap_or(settled);
-            changes.extend(lasting_until(scenario, end, self.failure == Failure::Stuck));
+            changes.extend(lasting_until(scenario, end, is_stuck));
         }
         self
     }
 }
 
 impl FixTable {
-    /// Returns the result of a column that tells nothing: all rows hold, or no remedy changes an effect on the data that
-    /// is not the failure to repair.
-    pub(crate) fn common_result(&self, column: usize) -> Option<CellResult> {
-        if matches!(self.columns[column], FixColumn::ThisRun | FixColumn::OwnFault) {
-            return None;
+    /// Returns the cell that a reader sees in a column, given by its index; `None` until that is finished. The column with
+    /// the kind of the scenario's own fault has the worse of its cell and that of [`FixColumn::OwnFault`].
+    pub fn shown_cell<'a>(&self, row: &'a FixTableRow, column: usize) -> Option<&'a FixCell> {
+        let cell = row.cells[column].as_ref()?;
+        let own_fault = self.columns.iter().position(|column| *column == FixColumn::OwnFault);
+        match own_fault {
+            Some(own_fault)
+                if self.own_column == Some(self.columns[column]) && cell.mark() != Mark::Damage =>
+            {
+                let own = row.cells[own_fault].as_ref()?;
+                Some(if own.mark() > cell.mark() { own } else { cell })
+            }
+            Some(_) | None => Some(cell),
         }
-        let result = |cell: &FixCell| (cell.failure == Failure::Damage).then_some(cell.result);
-        let results = self.rows.iter().map(|row| result(row.cells[column].as_ref()?));
-        let results: Vec<CellResult> = results.collect::<Option<_>>()?;
-        let first = *results.first()?;
-        let can_fold = first == CellResult::Holds || self.failure != Some(Failure::Damage);
-        (can_fold && results.iter().all(|result| *result == first)).then_some(first)
     }
 
-    /// Returns the indices of the columns to show. [`FixTable::notes`] names the others.
+    /// Returns true for a column that is named below the table, because none was found in any of its cells. That makes room
+    /// for the remedies of the scenario's own run, so other tables show their usual columns in any case.
+    pub(crate) fn is_folded(&self, column: usize) -> bool {
+        let marks = || self.rows.iter().map(|row| self.shown_cell(row, column).map(FixCell::mark));
+        match self.columns[column] {
+            FixColumn::ThisRun | FixColumn::OwnFault => false,
+            FixColumn::Drift | FixColumn::OtherStarts => {
+                marks().flatten().all(|mark| mark == Mark::NoneFound)
+            }
+            shown => {
+                let needs_room = self.rows.len() > 1 && !self.is_about_other_run;
+                let can_fold = needs_room && self.is_filled() && self.own_column != Some(shown);
+                can_fold && marks().all(|mark| mark == Some(Mark::NoneFound))
+            }
+        }
+    }
+
+    /// Returns the indices of the columns to show. [`FixTable::notes`] names those in which none was found.
     pub fn shown_columns(&self) -> Vec<usize> {
-        (0..self.columns.len()).filter(|column| self.common_result(*column).is_none()).collect()
+        let is_shown = |column: &usize| match self.columns[*column] {
+            FixColumn::ThisRun => !self.is_about_other_run,
+            FixColumn::OwnFault => self.own_column.is_none(),
+            _ => !self.is_folded(*column),
+        };
+        let mut shown: Vec<usize> = (0..self.columns.len()).filter(is_shown).collect();
+        if self.is_about_other_run {
+            // The first row was in view before that run was chosen, so its columns keep their order.
+            let place = |column: FixColumn| {
+                LockFault::COLUMNS.iter().position(|fault| FixColumn::Fault(*fault) == column)
+            };
+            kernel::order::by_key(&mut shown, |column| place(self.columns[*column]).unwrap_or(usize::MAX));
+        }
+        shown
     }
 
     /// Returns true if all cells are finished.

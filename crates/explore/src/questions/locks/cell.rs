@@ -12,6 +12,7 @@ use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statem
 use crate::kit::cover::Steps;
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults;
+use crate::kit::mark::Mark;
 use crate::kit::outcome::Failure;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::timed_fault::span;
@@ -43,6 +44,8 @@ pub struct Cell {
     pub(crate) lacks_token: bool,
     /// True if the only server of the lock is down, so that the idle time follows from the size of the fault.
     pub(crate) waits_for_server: bool,
+    /// The mark that the cell has unless its data has a worse one.
+    pub(crate) of_work: Mark,
     found: Found,
     /// The faults that every row has in this column, at their full size.
     tried: Vec<(AddedFault, Span)>,
@@ -112,6 +115,10 @@ impl Cell {
         let Found { worst, idlest, .. } = &found;
         let idle = idlest.badness.idle;
         let tried = if idlest.fault.on.is_empty() { &[] } else { fault.added() };
+        let mut of_work = Mark::of_work(found.availability, idle.is_endless, row.has_takeover_goal(fault));
+        if !found.gets_work_done || row.token == Token::Missing {
+            of_work = Mark::NotDone;
+        }
         Some(Self {
             fault,
             data: worst.badness.data,
@@ -124,7 +131,8 @@ impl Cell {
             idle_run: if worst.badness.idle.length != idle.length { document_of(row, idlest) } else { None },
             runs: found.runs,
             lacks_token: row.token == Token::Missing,
-            waits_for_server: fault == LockFault::ServerFailure && row.has_one_server(),
+            waits_for_server: row.waits_for_server(fault),
+            of_work,
             tried: tried.iter().map(|fault| (*fault, size_of(row, *fault))).collect(),
             never_damaged: never_damaged(row, fault, found.starts, found.runs),
             found,
@@ -134,6 +142,16 @@ impl Cell {
     /// Returns the cell of [`LockFault::Failover`], from those of its two columns.
     pub(crate) fn of_failover(row: &LockRow, one: &Self, all: &Self) -> Option<Self> {
         Self::new(row, LockFault::Failover, one.found.clone().join(all.found.clone()))
+    }
+
+    /// Returns the result in one word.
+    pub fn mark(&self) -> Mark {
+        Mark::of_data(self.harm(), self.is_at_risk, self.data).max(self.of_work)
+    }
+
+    /// Returns false if the job is not done even without a fault.
+    pub(crate) const fn gets_work_done(&self) -> bool {
+        self.found.gets_work_done && !self.lacks_token
     }
 
     /// Returns true if a run [is unsafe](scenario::Assessment::is_unsafe) or loses a grant, and for a row without a

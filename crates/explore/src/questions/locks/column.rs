@@ -11,7 +11,7 @@ use crate::kit::catalogue::{Entry, Lengths};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
-use crate::kit::violation::{Harm, Sought};
+use crate::kit::violation::{Harm, Sought, has_repeat};
 
 /// Returns the survey of a row; `None` if its lock is not granted even without a fault.
 pub(super) fn survey(row: &LockRow) -> Option<(Survey, Work)> {
@@ -45,6 +45,8 @@ pub(super) struct Column {
     /// The worst run, without those whose only damage is a repeated write.
     pub(super) worst: Option<Hit>,
     pub(super) repeat: Option<Hit>,
+    /// The run that costs the most availability.
+    pub(super) least_available: Option<Hit>,
     pub(super) covered: Covered,
     has_found_none: bool,
 }
@@ -68,20 +70,21 @@ impl Column {
             records
                 .push(runner.sweep(survey, &|| Query::new(others().collect(), sought, Budget::FIRST_ROUND))?);
         }
+        Self::of(runner, survey, &records)
+    }
+
+    pub(super) fn of(runner: &mut Runner, survey: &Survey, records: &[Arc<Record>]) -> Step<Self> {
         let records: Vec<&Record> = records.iter().map(|record| &**record).collect();
+        let least_available = records.iter().filter_map(|record| record.least_available.as_ref());
         let candidates = records.iter().rev().filter_map(|record| record.worst.as_ref());
-        // A lost grant is no damage, so it does not displace the run that shows how a store stops a paused worker.
-        let badness = |hit: &&Hit| match hit.badness(&survey.scenario) {
-            (Harm::LostGrant, is_at_risk) if sought == Sought::Damage => (Harm::None, is_at_risk),
-            badness => badness,
-        };
-        let mut worst = candidates.max_by_key(badness).cloned();
+        let mut worst = candidates.max_by_key(|hit| hit.rank(&survey.scenario)).cloned();
         if let Some(worst) = &mut worst {
             shorten(runner, survey, worst)?;
         }
         Ok(Self {
             worst,
             repeat: records.iter().find_map(|record| record.repeat.clone()),
+            least_available: least_available.max_by_key(|hit| hit.unavailability()).cloned(),
             covered: Record::covered_by(&records, &survey.scenario),
             has_found_none: records.iter().all(|record| record.has_found_none()),
         })
@@ -109,7 +112,10 @@ pub(super) fn shorten(runner: &mut Runner, survey: &Survey, hit: &mut Hit) -> St
         let scenario = fault.alone_in(&survey.calm, hit.at)?.0.scenario().ok()?;
         let (judged, facts) = Trial::new(&scenario).settle_with_facts();
         let harm = Harm::of(&judged, &facts, &scenario.lock);
-        Some((Hit { fault, judged, harm, ..hit.clone() }, Work::of_run(judged.steps)))
+        Some((
+            Hit { fault, judged, harm, has_repeat: has_repeat(&facts), ..hit.clone() },
+            Work::of_run(judged.steps),
+        ))
     })?;
     let shows = |hit: &Hit| {
         let assessment = hit.judged.assessment;

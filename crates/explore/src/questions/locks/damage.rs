@@ -1,4 +1,4 @@
-//! The effect of each fault on the data, for a document with its own lock. These are the cells of the table of remedies.
+//! The effect of each fault on a document with its own lock. These are the cells of the table of remedies.
 
 use std::sync::Arc;
 
@@ -9,12 +9,13 @@ use scenario::{Data, Judged};
 
 use super::cell::never_damaged;
 use super::column::{Column, pauses_of_workers, shorten, survey};
-use super::search::claimed_starts;
+use super::search::{claimed_starts, idle_times};
 use super::{LockFault, LockRow, LockTable};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::claim::Claim;
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults;
+use crate::kit::mark::Mark;
 use crate::kit::new_fault::Form;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
@@ -35,6 +36,7 @@ pub(crate) struct OwnLock {
 /// The result of one kind of fault, and the run that shows it.
 #[derive(Clone, Debug)]
 pub(crate) struct Shown {
+    pub(crate) mark: Mark,
     pub(crate) judged: Judged,
     /// The worst result of all runs. It is open if one of them has not settled, or if the budget has run out.
     pub(crate) data: Data,
@@ -45,11 +47,23 @@ pub(crate) struct Shown {
     pub(crate) condition: String,
     /// Changes of the document that give the run.
     pub(crate) changes: Vec<ValueChange>,
-    /// The length of the fault, if it is a pause of a worker.
-    pub(crate) pause_of_worker: Option<Span>,
+    /// The fault with its start, unless it is one of the document's own.
+    pub(crate) added: Option<Hit>,
+    /// The changes that give the run without a fault, if that is unsafe already.
+    pub(crate) without_fault: Option<Vec<ValueChange>>,
+    pub(crate) has_added_rival: bool,
     /// Claims that no run has damage.
     pub(crate) claims: Vec<Claim>,
     pub(crate) covered: Covered,
+}
+
+impl Shown {
+    /// Returns the length of the fault, if it is a pause of a worker.
+    pub(crate) fn pause_of_worker(&self) -> Option<Span> {
+        let Hit { fault, role, .. } = self.added.as_ref()?;
+        let is_pause = matches!(fault.form, Form::Pause | Form::PauseBeforeSend);
+        if is_pause && role.is_worker() { fault.length } else { None }
+    }
 }
 
 impl OwnLock {
@@ -89,16 +103,47 @@ impl OwnLock {
     ) -> Step<Option<Shown>> {
         let Self { row, survey, .. } = self;
         let column = Column::search(runner, (row, survey), fault, Sought::Damage, pauses)?;
-        let Some(worst) = &column.worst else { return Ok(None) };
+        let Some(mut shown) = self.of_column(&column) else { return Ok(None) };
+        let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
+        shown.claims = claims.into_iter().map(|claim| claim.about(&self.rival)).collect();
+        // The longest faults of the column can stop the work by their length alone. The mark is about the usual ones.
+        let mark_of = |hit: &Hit| {
+            let Judged { assessment, ends_idle, .. } = hit.judged;
+            Mark::of_work(assessment.availability, ends_idle, row.has_takeover_goal(fault))
+        };
+        let stops_work = |hit: &&Hit| mark_of(hit) != Mark::NoneFound;
+        if shown.mark == Mark::NoneFound && column.least_available.iter().any(|hit| stops_work(&hit)) {
+            let idle = idle_times(runner, row, survey, fault)?;
+            if let Some(hit) = idle.least_available.iter().find(stops_work)
+                && !hit.judged.assessment.is_unsafe
+            {
+                let stopped = self.shown(hit, shown.covered);
+                shown = Shown { mark: mark_of(hit), data: shown.data, claims: shown.claims, ..stopped };
+            }
+        }
+        Ok(Some(shown))
+    }
+
+    /// Searches the drifts of all clocks until a run has damage.
+    pub(crate) fn under_drift(&self, runner: &mut Runner) -> Step<Option<Shown>> {
+        let survey = &self.survey;
+        let drifts = || survey.chosen(&|entry| matches!(entry.fault.form, Form::Drift(_)));
+        let record = runner.sweep(survey, &|| Query::new(drifts(), Sought::Damage, Budget::FIRST_ROUND))?;
+        Ok(self.of_column(&Column::of(runner, survey, &[record])?))
+    }
+
+    fn of_column(&self, column: &Column) -> Option<Shown> {
+        let (worst, survey) = (column.worst.as_ref()?, &self.survey);
         let is_unguarded =
             worst.harm == Harm::LostGrant && survey.scenario.store.iter().any(Store::checks_nothing);
-        let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
-        Ok(Some(Shown {
-            data: column.data(survey),
-            is_at_risk: worst.is_at_risk(&survey.scenario) || is_unguarded,
-            claims: claims.into_iter().map(|claim| claim.about(&self.rival)).collect(),
-            ..self.shown(worst, column.covered.clone())
-        }))
+        let (data, is_at_risk) = (column.data(survey), worst.is_at_risk(&survey.scenario) || is_unguarded);
+        let shown = self.shown(worst, column.covered.clone());
+        Some(Shown {
+            mark: shown.mark.max(Mark::of_data(worst.harm, is_at_risk, data)),
+            data,
+            is_at_risk,
+            ..shown
+        })
     }
 
     /// Keeps a store's answer from a worker until it sends its write again. Returns a run in which that does damage, or else
@@ -126,9 +171,9 @@ impl OwnLock {
         }
         let shown = self.shown(&hit, Record::covered_by(&[&record], &survey.scenario));
         Ok(Some(match &record.found {
-            Some(_) => Shown { is_own_retry: true, ..shown },
+            Some(_) => Shown { mark: Mark::Damage, is_own_retry: true, ..shown },
             None if record.has_found_none() || hit.judged.assessment.is_unsafe => shown,
-            None => Shown { data: Data::Open, ..shown },
+            None => Shown { mark: Mark::Unknown, data: Data::Open, ..shown },
         }))
     }
 
@@ -146,20 +191,35 @@ impl OwnLock {
         Ok(record.is_complete() && record.found.is_none())
     }
 
-    fn shown(&self, Hit { fault, role, at, judged, .. }: &Hit, covered: Covered) -> Shown {
+    /// Returns a run whose mark has only its damage, and a job that is never done.
+    fn shown(&self, hit: &Hit, covered: Covered) -> Shown {
+        let (Hit { fault, role, at, judged, .. }, survey) = (hit, &self.survey);
         let mut condition = faults::clause(fault, *role);
         if fault.form == Form::PauseBeforeSend && self.checks_lease && judged.assessment.is_unsafe {
             condition += " between the check and the write";
         }
-        let pauses_worker = role.is_worker() && matches!(fault.form, Form::Pause | Form::PauseBeforeSend);
+        let mark = if judged.assessment.is_unsafe {
+            Mark::Damage
+        } else if survey.gets_work_done {
+            Mark::NoneFound
+        } else {
+            Mark::NotDone
+        };
+        let without_faults = || {
+            let no_faults = ValueChange { path: "fault".to_owned(), value: "[]".to_owned() };
+            [self.rival.clone(), survey.lengthening.clone(), vec![no_faults]].concat()
+        };
         Shown {
+            mark,
             judged: *judged,
             data: judged.assessment.data,
             is_at_risk: false,
             is_own_retry: false,
             condition,
             changes: [self.rival.clone(), self.survey.changes(&self.document, fault, *at)].concat(),
-            pause_of_worker: if pauses_worker { fault.length } else { None },
+            added: Some(hit.clone()),
+            without_fault: survey.judged.assessment.is_unsafe.then(without_faults),
+            has_added_rival: self.has_added_rival(),
             claims: Vec::new(),
             covered,
         }

@@ -74,6 +74,8 @@ pub(super) struct Found {
     /// Worst availability of all runs.
     pub(super) availability: Availability,
     pub(super) needs_no_fault: bool,
+    /// False if the job is not done even without a fault.
+    pub(super) gets_work_done: bool,
     /// First and last start of the fault.
     pub(super) starts: Steps,
     pub(super) runs: u64,
@@ -105,6 +107,7 @@ impl Found {
             "idlest": self.idlest.save(),
             "availability": index(&Availability::ALL, &self.availability),
             "needs_no_fault": self.needs_no_fault,
+            "gets_work_done": self.gets_work_done,
             "first_start": self.starts.0,
             "last_start": self.starts.1,
             "runs": self.runs,
@@ -119,6 +122,7 @@ impl Found {
             idlest: Sample::restore(&saved["idlest"])?,
             availability: item(&Availability::ALL, &saved["availability"])?,
             needs_no_fault: saved["needs_no_fault"].as_bool()?,
+            gets_work_done: saved["gets_work_done"] != false,
             starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
             runs: number(&saved["runs"])?,
             repeated_write: saved["repeated_write"].as_str().map(str::to_owned),

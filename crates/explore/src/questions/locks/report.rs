@@ -3,6 +3,7 @@
 use scenario::Data;
 
 use super::{Cell, LockFault, LockRow, LockTable, Token};
+use crate::kit::mark::Mark;
 use crate::kit::protection::{Protection, best_against};
 use crate::kit::violation::Harm;
 
@@ -21,10 +22,12 @@ pub(crate) struct Standing<'a> {
     pub(crate) common: Vec<LockFault>,
     /// True if these faults damage the effects of the job in all those rows.
     pub(crate) is_damage_common: bool,
-    /// Rows that are intact under the other faults.
+    /// Rows that are intact under the other faults, and do the job under all.
     pub(crate) best: Vec<&'a LockRow>,
     /// Rows that are not, each with those faults.
     pub(crate) weaker: Vec<(&'a LockRow, Vec<LockFault>)>,
+    /// Rows that are intact under them too, but leave the job undone under some faults; each with those faults.
+    pub(crate) stalled: Vec<(&'a LockRow, Vec<LockFault>)>,
     /// Rows whose runs do not settle under some faults, each with those faults.
     pub(crate) unjudged: Vec<(&'a LockRow, Vec<LockFault>)>,
     /// Rows that are unsafe even without a fault.
@@ -38,7 +41,8 @@ pub(crate) struct Standing<'a> {
 impl Standing<'_> {
     /// Returns true if no row is known to be safe, and none to be unsafe.
     pub(crate) const fn is_open(&self) -> bool {
-        self.common.is_empty() && self.best.is_empty() && self.weaker.is_empty() && self.broken.is_empty()
+        let has_unsafe_row = !self.common.is_empty() || !self.weaker.is_empty() || !self.broken.is_empty();
+        !has_unsafe_row && self.best.is_empty() && self.stalled.is_empty()
     }
 }
 
@@ -46,6 +50,11 @@ impl<'a> LockReport<'a> {
     /// Returns each row with its cells.
     pub fn rows(self) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
         self.table.rows.iter().zip(self.cells.chunks(self.faults.len()))
+    }
+
+    /// Returns the same in the order for a reader: the user's own row, and then those that run the table's job.
+    pub fn shown_rows(self) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
+        self.rows().filter(|(row, _)| row.is_own()).chain(self.rows().filter(|(row, _)| !row.is_own()))
     }
 
     /// Returns the row that the advice is about, and its cells. That is the user's own row if it has a store.
@@ -68,6 +77,12 @@ impl<'a> LockReport<'a> {
         self.advised().is_some_and(|(row, _)| row.checks_writes())
     }
 
+    /// Returns the faults after which that row leaves the job undone.
+    pub(crate) fn undone(self) -> Vec<LockFault> {
+        let cells = self.advised().into_iter().flat_map(|(_, cells)| cells.iter().flatten());
+        cells.filter(|cell| cell.of_work == Mark::NotDone).map(|cell| cell.fault).collect()
+    }
+
     /// Returns true if that row loses a grant, but its checks keep the data intact in every cell.
     pub(crate) fn loses_only_grants(self) -> bool {
         let Some((row, cells)) = self.advised() else { return false };
@@ -81,9 +96,10 @@ impl<'a> LockReport<'a> {
         let (mut standing, mut fit) = (Standing::default(), Vec::new());
         for (row, cells) in self.rows().filter(|(row, _)| !row.has_no_lock()) {
             let cells: Vec<&Cell> = cells.iter().flatten().collect();
-            if cells.len() == self.faults.len() && row.token != Token::Missing {
+            let does_job = |cell: &&Cell| cell.gets_work_done() || cell.mark() == Mark::Damage;
+            if cells.len() == self.faults.len() && row.token != Token::Missing && cells.iter().any(does_job) {
                 fit.push((row, cells));
-            } else if row.token != Token::Missing && row.is_granted() {
+            } else if cells.len() < self.faults.len() && row.token != Token::Missing && row.is_granted() {
                 standing.unfinished.push(row);
             } else {
                 standing.unfit.push(row);
@@ -103,10 +119,14 @@ impl<'a> LockReport<'a> {
             let open = cells.iter().filter(|cell| !cell.is_intact() && !has_failed(cell));
             let open: Vec<_> = open.map(|cell| cell.fault).collect();
             let further: Vec<_> = failed.filter(|fault| !standing.common.contains(fault)).collect();
+            let undone = cells.iter().filter(|cell| cell.of_work == Mark::NotDone && !has_failed(cell));
+            let undone: Vec<_> = undone.map(|cell| cell.fault).collect();
             if cells.iter().all(|cell| cell.needs_no_fault) {
                 standing.broken.push(row);
             } else if !further.is_empty() {
                 standing.weaker.push((row, further));
+            } else if !undone.is_empty() {
+                standing.stalled.push((row, undone));
             } else if open.is_empty() {
                 standing.best.push(row);
             }

@@ -159,7 +159,8 @@ impl LockRow {
         !stores.is_empty() && stores.iter().all(|store| !store.checks_nothing())
     }
 
-    pub(crate) fn is_own(&self) -> bool {
+    /// Returns true for the row with the user's own lock and program.
+    pub fn is_own(&self) -> bool {
         self.lock == LockTable::OWN
     }
 
@@ -179,6 +180,16 @@ impl LockRow {
 
     pub(crate) fn has_one_server(&self) -> bool {
         self.preset.lock.nodes().len() == 1
+    }
+
+    /// Returns true if the row states how long a takeover may take, and the wait under this fault is one.
+    pub(super) fn has_takeover_goal(&self, fault: LockFault) -> bool {
+        self.preset.takeover_goal.is_some() && !self.waits_for_server(fault)
+    }
+
+    /// Returns true if this fault stops the only server, so that the idle time follows from its length.
+    pub(super) fn waits_for_server(&self, fault: LockFault) -> bool {
+        fault == LockFault::ServerFailure && self.has_one_server()
     }
 
     /// Returns the search for the cell of a fault.

@@ -15,7 +15,7 @@ use crate::kit::labels::faults;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::shown_run::end_of_work;
-use crate::kit::sweep::{Budget, Hit, Query, SHORTEST, Sizes, Survey};
+use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey};
 use crate::kit::timed_fault::steps;
 use crate::kit::violation::{Harm, Sought};
 
@@ -46,6 +46,13 @@ impl CellSearch {
         Self { row, fault, task }
     }
 
+    /// Quadruples the budget this number of times, for a cell that is [unknown](crate::Mark::Unknown) with the usual one.
+    #[must_use]
+    pub const fn extended(mut self, times: u32) -> Self {
+        self.task.runner.extensions = times;
+        self
+    }
+
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
         self.task.advance(runs)
@@ -73,10 +80,7 @@ impl CellSearch {
 fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<Found>> {
     let Some(survey) = runner.survey(&|| survey(row))? else { return Ok(None) };
     let starts = claimed_starts(&survey, fault);
-    let idle = runner.sweep(&survey, &|| Query {
-        sizes: Sizes::Longest,
-        ..Query::new(idle_faults(row, &survey, fault), Sought::LongestIdle, Budget::LIMIT)
-    })?;
+    let idle = idle_times(runner, row, &survey, fault)?;
     let (Some(idlest), Some(least_available)) = (&idle.idlest, &idle.least_available) else {
         return Ok(None);
     };
@@ -118,6 +122,7 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
             .availability
             .max(worst.judged.assessment.availability),
         needs_no_fault: survey.judged.assessment.is_unsafe,
+        gets_work_done: survey.gets_work_done,
         starts,
         runs: idle.runs() + column.covered.runs,
         repeated_write: column.repeat.as_ref().map(|hit| faults::repeated_write(&hit.fault)),
@@ -133,13 +138,25 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     Ok(Some(found))
 }
 
+/// Sweeps the column's own faults for their effect on the work.
+pub(super) fn idle_times(
+    runner: &mut Runner,
+    row: &LockRow,
+    survey: &Arc<Survey>,
+    fault: LockFault,
+) -> Step<Arc<Record>> {
+    runner.sweep(survey, &|| Query {
+        sizes: Sizes::Longest,
+        ..Query::new(idle_faults(row, survey, fault), Sought::LongestIdle, Budget::LIMIT)
+    })
+}
+
 /// Returns the faults for which a cell has the idle time: the column's own, with their usual size, during the first hold. Workers
 /// that get the lock meanwhile are holders too. A server can also fail while it passes the lock on.
 fn idle_faults(row: &LockRow, survey: &Survey, fault: LockFault) -> Vec<Entry> {
     let mut all = Vec::new();
     for common in fault.common(survey) {
-        let Some((first, further)) = survey.first_holds.split_first().filter(|_| common.target.is_some())
-        else {
+        let (Some((first, further)), Some(_)) = (survey.first_holds.split_first(), common.target) else {
             all.push(common);
             continue;
         };
@@ -150,7 +167,10 @@ fn idle_faults(row: &LockRow, survey: &Survey, fault: LockFault) -> Vec<Entry> {
             all.push(entry);
         };
         during(common.clone(), first.from, until);
-        for hold in further.iter().filter(|_| common.role == Role::Holder && row.is_own()) {
+        if common.role != Role::Holder || !row.is_own() {
+            continue;
+        }
+        for hold in further {
             let is_same = |entry: &Entry| {
                 entry.target == Some(hold.worker)
                     && (entry.fault.form, entry.fault.length) == (common.fault.form, common.fault.length)

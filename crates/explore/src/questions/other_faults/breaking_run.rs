@@ -1,15 +1,18 @@
 //! The run that shows what a search for other faults has found.
 
-use document::model::Fault;
-use document::{Document, FaultKey, Path, ValueChange};
-use kernel::Span;
+use document::model::{At, Fault};
+use document::{Document, ValueChange};
+use kernel::{SimTime, Span};
 use scenario::Trial;
 
 use crate::kit::added_fault::HarmfulFault;
-use crate::kit::strip::Interval;
+use crate::kit::shown_run::lasting_until;
+use crate::kit::sweep::calm;
 use crate::kit::timed_fault::{span, steps};
-use crate::kit::trial::{change, changed};
-use crate::questions::counterexample::{Counterexample, rounded_up, roundest};
+use crate::kit::trial::changed;
+use crate::questions::counterexample::rounded_up;
+use crate::questions::fixes::FixColumn;
+use crate::questions::locks::{LockFault, Shown};
 use crate::questions::safety::Safety;
 use crate::questions::safety_example::SafetyExample;
 
@@ -45,16 +48,35 @@ impl BreakingRun {
         }
     }
 
-    /// The fault gets a round length if that does damage, too, as in the search for counterexamples.
-    pub(super) fn of_safety(document: &Document, safety: &Safety) -> Option<Self> {
+    /// Also returns the column of the fault. That gets a round length if it does damage too, as in the search for
+    /// counterexamples.
+    pub(super) fn of_safety(document: &Document, safety: &Safety) -> Option<(FixColumn, Self)> {
         let Safety::Exposed { kind, worker, fault } = safety else { return None };
         let round = HarmfulFault { length: span(rounded_up(steps(fault.length))), ..*fault };
         let with = |fault| damaged(document, kind.as_only_fault(document, worker, fault));
-        Self::with_one_fault_at_most(with(round).or_else(|| with(*fault))?)
+        let run = Self::with_one_fault_at_most(with(round).or_else(|| with(*fault))?)?;
+        let is_pause = matches!(run.difference, Difference::OnlyFault(Fault::Pause(_)));
+        Some((FixColumn::Fault(if is_pause { LockFault::Pause } else { LockFault::Partition }), run))
     }
 
-    pub(super) fn of_counterexample(found: Counterexample) -> Option<Self> {
-        Self::with_one_fault_at_most(found.document)
+    /// Returns the run of a cell, which lasts until it has settled.
+    pub(super) fn of_cell(document: &Document, cell: &Shown) -> Option<Self> {
+        let own = document.scenario().ok()?;
+        if let Some(without_fault) = cell.without_fault.clone() {
+            return Self::with_one_fault_at_most(damaged(&calm(document), without_fault)?);
+        }
+        let end = cell.judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
+        let run = changed(document, &[cell.changes.clone(), lasting_until(&own, end, false)].concat())?;
+        if cell.added.is_some() {
+            return Self::with_one_fault_at_most(run);
+        }
+        let faults = own.fault.into_iter().zip(run.scenario().ok()?.fault);
+        let moved = faults.filter(|(before, now)| before != now).find_map(|(before, now)| match now.at() {
+            At::Instant(at) => Some(Difference::Start(before, at.0)),
+            At::After(_) => None,
+        });
+        let difference = moved.unwrap_or(Difference::Duration);
+        Some(Self { document: run, difference, is_unsafe: cell.judged.assessment.is_unsafe })
     }
 
     pub(super) fn longer(document: &Document) -> Option<Self> {
@@ -63,14 +85,6 @@ impl BreakingRun {
             difference: Difference::Duration,
             is_unsafe: true,
         })
-    }
-
-    /// Moves a fault to one of its harmful `starts`.
-    pub(super) fn moved(document: &Document, fault: &Fault, starts: &Interval) -> Option<Self> {
-        let (first, last) = starts.steps;
-        let at = if starts.is_between_steps() { starts.from() } else { span(roundest(first, last)) };
-        let document = damaged(document, vec![change(&Path::fault(fault.id(), FaultKey::AT), at)])?;
-        Some(Self { document, difference: Difference::Start(fault.clone(), at), is_unsafe: true })
     }
 
     fn with_one_fault_at_most(document: Document) -> Option<Self> {

@@ -1,33 +1,32 @@
 //! Searches for another fault that breaks a scenario whose own run does no damage.
 //!
-//! [`OtherFaultSearch`] runs other searches one after the other, and ends at the first violation of safety.
+//! [`OtherFaultSearch`] has the cells of the [first row](system) of the table of remedies, and ends at the first one with
+//! damage. It begins with a [`SafetySearch`], which gives the verdict its tone and finds the shortest pause.
 
 mod breaking_run;
 
-use document::model::{At, Fault, FaultKind, Scenario};
-use document::{Document, FaultKey, Path, Problems};
-use kernel::Span;
+use std::sync::Arc;
+
+use document::model::Scenario;
+use document::{Document, Problems};
 use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
-use crate::kit::added_fault::HolderFault;
-use crate::kit::catalogue::{Entry, KINDS};
 use crate::kit::labels::coverage::Covered;
+use crate::kit::mark::Mark;
+use crate::kit::runner::{Runner, Task, Work};
+use crate::kit::search::Search as _;
 use crate::kit::snapshots;
-use crate::kit::strip::StripSearch;
-use crate::kit::vary::Vary;
 use crate::kit::violation::{Sought, Violation};
-use crate::questions::counterexample::{CounterexampleSearch, SearchAnswer};
+use crate::questions::fixes::{FixColumn, system};
+use crate::questions::locks::{OwnLock, Shown};
 use crate::questions::safety::{Safety, SafetySearch};
 
-/// Simulation steps of the search for the shortest pause, and of that for other starts of the document's faults.
-const STAGE_STEPS: u64 = 50_000_000;
-
-/// Returns the kinds of the single faults: those of the tables, and drifts.
-pub(crate) fn single_kinds() -> Vec<FaultKind> {
-    [KINDS.as_slice(), &[FaultKind::ClockDrift]].concat()
-}
+/// Simulation steps of the search for the shortest pause.
+const SAFETY_STEPS: u64 = 50_000_000;
+/// Number of runs of a cell before the next one has its turn.
+const TURN: u64 = 25;
 
 /// The stages in their order.
 #[derive(Clone, Debug)]
@@ -37,24 +36,39 @@ enum Stage {
     Holders(Box<SafetySearch>),
     /// The document's own run, continued until it has settled.
     LongerRun,
-    /// All other single faults.
-    Singles(Box<CounterexampleSearch>),
-    /// Other starts of the document's faults, the next one last.
-    Starts(Vec<(Fault, StripSearch)>),
+    Cells(Vec<(FixColumn, Task<Option<Shown>>)>),
     Over,
 }
 
-/// Coverage of a search for single faults that has found no violation.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Singles {
-    pub(crate) judged: u64,
-    pub(crate) unsettled: u64,
-    /// Number of faults for which the budget did not suffice.
-    pub(crate) untried: u64,
+/// Summary of cells in which no lock or fence could prevent damage.
+#[derive(Clone, Debug)]
+pub(crate) struct Summary {
+    /// The greatest mark without [`FixColumn::OwnRetry`]'s damage, and the first column that has it.
+    pub(crate) worst: (Mark, FixColumn),
     /// True if a fault makes a holder apply its own write twice, which is no flaw of the lock.
     pub(crate) repeats_write: bool,
-    /// `None` in a state that an earlier release has saved.
-    pub(crate) covered: Option<Covered>,
+    pub(crate) covered: Covered,
+}
+
+impl Summary {
+    fn of(column: FixColumn, cell: Option<&Shown>) -> Self {
+        let repeats_write = cell.is_some_and(|cell| cell.is_own_retry);
+        let mark = if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, |cell| cell.mark) };
+        Self {
+            worst: (mark, column),
+            repeats_write,
+            covered: cell.map(|cell| cell.covered.clone()).unwrap_or_default(),
+        }
+    }
+
+    fn join(mut self, later: Self) -> Self {
+        if later.worst.0 > self.worst.0 {
+            self.worst = later.worst;
+        }
+        self.repeats_write |= later.repeats_write;
+        self.covered = Covered::together([&self.covered, &later.covered]).unwrap_or_default();
+        self
+    }
 }
 
 /// Search for a [`BreakingRun`], which can be interrupted at any time.
@@ -64,8 +78,11 @@ pub struct OtherFaultSearch {
     pub(crate) scenario: Scenario,
     stage: Stage,
     safety: Option<Safety>,
-    pub(crate) singles: Option<Singles>,
-    found: Option<BreakingRun>,
+    /// The cells that do not depend on the document's faults.
+    singles: Option<Summary>,
+    /// All cells.
+    pub(crate) row: Option<Summary>,
+    found: Option<(FixColumn, BreakingRun)>,
     /// True if that run shows no flaw of the lock, but only a holder that repeats its own write.
     pub(crate) is_repeated_write: bool,
 }
@@ -83,6 +100,7 @@ impl OtherFaultSearch {
             stage: Stage::Start,
             safety: None,
             singles: None,
+            row: None,
             found: None,
             is_repeated_write: false,
         })
@@ -90,24 +108,33 @@ impl OtherFaultSearch {
 
     /// Returns the results that do not depend on the document's faults, as JSON.
     pub fn save(&self) -> Value {
-        let singles = self.singles.as_ref().map(|singles| {
-            [singles.judged, singles.unsettled, singles.untried, u64::from(singles.repeats_write)]
-        });
-        let covered = self.singles.as_ref().and_then(|singles| singles.covered.as_ref());
-        json!([self.safety.as_ref().map(Safety::save), singles, covered.map(Covered::json)])
+        let singles =
+            self.singles.as_ref().map(|Summary { worst: (mark, column), repeats_write, covered }| {
+                json!({
+                    "mark": Mark::ALL.iter().position(|one| one == mark),
+                    "column": system::columns(&self.scenario).iter().position(|one| one == column),
+                    "repeats_write": repeats_write,
+                    "coverage": covered.json(),
+                "reached_elsewhere": covered.is_reached_elsewhere,
+                })
+            });
+        json!([self.safety.as_ref().map(Safety::save), singles])
     }
 
     /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
+    /// Of a state from an earlier release, it takes only the result for pauses and partitions.
     #[must_use]
     pub fn resuming(self, saved: &Value) -> Self {
         let singles = || {
-            let number = |index: usize| saved[1][index].as_u64();
-            Some(Singles {
-                judged: number(0)?,
-                unsettled: number(1)?,
-                untried: number(2)?,
-                repeats_write: number(3) == Some(1),
-                covered: Covered::from_json(&saved[2]),
+            let index = |key: &str| usize::try_from(saved[1][key].as_u64()?).ok();
+            let column = *system::columns(&self.scenario).get(index("column")?)?;
+            Some(Summary {
+                worst: (*Mark::ALL.get(index("mark")?)?, column),
+                repeats_write: saved[1]["repeats_write"].as_bool()?,
+                covered: Covered {
+                    is_reached_elsewhere: saved[1]["reached_elsewhere"].as_bool()?,
+                    ..Covered::from_json(&saved[1]["coverage"])?
+                },
             })
         };
         Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }
@@ -122,8 +149,7 @@ impl OtherFaultSearch {
             if let Some(next) = self.step() {
                 self.stage = next;
             }
-            self.is_repeated_write =
-                self.found.as_ref().is_some_and(|found| only_repeats_write(&found.document));
+            self.is_repeated_write = self.found().is_some_and(|found| only_repeats_write(&found.document));
         }
         if self.is_over() {
             snapshots::forget();
@@ -136,7 +162,20 @@ impl OtherFaultSearch {
     }
 
     pub fn found(&self) -> Option<&BreakingRun> {
-        self.found.as_ref()
+        self.found.as_ref().map(|(_, run)| run)
+    }
+
+    /// Returns the cell of the table of remedies that the [summary](Self::summary) is about: its column in the first row, and
+    /// its mark. Returns `None` until the search is over, and if none was found in any cell.
+    pub fn cell(&self) -> Option<(FixColumn, Mark)> {
+        if let Some((column, run)) = &self.found {
+            return Some((*column, if run.is_unsafe { Mark::Damage } else { Mark::GrantedTwice }));
+        }
+        let Summary { worst: (mark, column), repeats_write, .. } = *self.row.as_ref()?;
+        if repeats_write {
+            return Some((FixColumn::OwnRetry, Mark::Damage));
+        }
+        (mark != Mark::NoneFound).then_some((column, mark))
     }
 
     /// Returns the result for pauses and partitions of a worker, which is the first that the search has.
@@ -147,16 +186,11 @@ impl OtherFaultSearch {
     /// Returns true if the search has tried each of its faults, and has judged runs without finding a violation.
     pub fn has_found_none(&self) -> bool {
         let is_warned = matches!(self.safety(), Safety::Exposed { .. } | Safety::Damaged);
-        let has_tried_all = self.singles.as_ref().is_some_and(|singles| {
-            let is_complete = singles.covered.as_ref().is_none_or(|covered| covered.is_complete);
-            is_complete && singles.judged > 0 && singles.unsettled == 0 && singles.untried == 0
-        });
-        self.is_over() && self.found.is_none() && has_tried_all && !is_warned
-    }
-
-    /// Returns the document's faults whose start can vary.
-    pub(crate) fn movable_faults(&self) -> impl DoubleEndedIterator<Item = &Fault> {
-        self.scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)))
+        let has_tried_all = self
+            .row
+            .as_ref()
+            .is_some_and(|row| !matches!(row.worst.0, Mark::Unknown | Mark::NotDone | Mark::Damage));
+        self.found.is_none() && has_tried_all && !is_warned
     }
 
     /// Advances the current stage. Returns the next one if it is over.
@@ -164,7 +198,7 @@ impl OtherFaultSearch {
         match &mut self.stage {
             Stage::Start if self.safety.is_some() => Some(self.after_holders()),
             Stage::Start => {
-                let search = SafetySearch::new(&self.document, STAGE_STEPS);
+                let search = SafetySearch::new(&self.document, SAFETY_STEPS);
                 Some(search.map_or(Stage::LongerRun, |search| Stage::Holders(Box::new(search))))
             }
             Stage::Holders(search) => {
@@ -175,36 +209,22 @@ impl OtherFaultSearch {
                 Some(self.after_holders())
             }
             Stage::LongerRun => {
-                self.found = BreakingRun::longer(&self.document);
-                Some(self.singles_stage().unwrap_or_else(|| self.starts_stage()))
+                self.found = BreakingRun::longer(&self.document).map(|run| (FixColumn::ThisRun, run));
+                Some(self.cells_stage())
             }
-            Stage::Singles(search) => {
-                if !search.advance(1) {
-                    return None;
-                }
-                let SearchAnswer { result, has_flaw, repeats_write, covered, .. } = search.answer();
-                if let Some(found) = result.found.filter(|_| has_flaw) {
-                    self.found = BreakingRun::of_counterexample(found);
-                } else {
-                    let unsettled = result.unjudged.iter().map(|(_, runs)| runs).sum();
-                    self.singles = Some(Singles {
-                        judged: result.judged,
-                        unsettled,
-                        untried: result.covered.untried_faults as u64,
-                        repeats_write,
-                        covered: Some(covered),
-                    });
-                }
-                Some(self.starts_stage())
-            }
-            Stage::Starts(left) => {
-                let Some((fault, search)) = left.last_mut() else { return Some(Stage::Over) };
-                match search.examine_next() {
-                    Some(starts) if starts.is_unsafe() => {
-                        self.found = BreakingRun::moved(&self.document, fault, &starts)
-                    }
-                    Some(_) => {}
-                    None => _ = left.pop(),
+            Stage::Cells(cells) => {
+                let open = cells.iter_mut().filter(|(_, task)| !task.is_over);
+                let Some((column, task)) = open.min_by_key(|(_, task)| task.runner.spent.runs / TURN) else {
+                    let cells = cells.drain(..).map(|(column, task)| (column, task.found)).collect();
+                    self.sum_up(cells);
+                    return Some(Stage::Over);
+                };
+                task.advance(1);
+                if let Some(cell) = &task.found
+                    && cell.mark == Mark::Damage
+                    && !cell.is_own_retry
+                {
+                    self.found = BreakingRun::of_cell(&self.document, cell).map(|run| (*column, run));
                 }
                 None
             }
@@ -217,36 +237,45 @@ impl OtherFaultSearch {
         Stage::LongerRun
     }
 
-    /// Returns `None` if the result is known, or if the document allows none of the faults.
-    fn singles_stage(&self) -> Option<Stage> {
+    /// Starts the cells whose results are not known. Takes a few simulations.
+    fn cells_stage(&self) -> Stage {
+        let mut columns = system::columns(&self.scenario);
+        let mut lock = None;
         if self.singles.is_some() {
-            return None;
+            columns.retain(|column| *column == FixColumn::OtherStarts);
+        } else {
+            lock = OwnLock::of(&self.document);
         }
-        let is_protected = matches!(self.safety(), Safety::Protected(_));
-        let is_answered = |entry: &Entry| {
-            is_protected && entry.role.is_worker() && HolderFault::of(entry.fault.form).is_some()
+        let shared = Arc::new((self.document.clone(), lock));
+        let start = |column: FixColumn| {
+            let shared = Arc::clone(&shared);
+            let body = move |runner: &mut Runner, cell: &mut Option<Shown>| {
+                let (document, lock) = &*shared;
+                *cell = system::search(runner, document, lock.as_ref(), column, None)?;
+                Ok(())
+            };
+            (column, Task::new(Work::steps(u64::MAX), None, Arc::new(body)))
         };
-        let (kinds, is_wanted) = (single_kinds(), |entry: &Entry| !is_answered(entry));
-        let search = CounterexampleSearch::for_one_fault(
-            &self.document,
-            (&kinds, u64::MAX),
-            Sought::AnyViolation,
-            &is_wanted,
-        );
-        Some(Stage::Singles(Box::new(search.ok()?)))
+        Stage::Cells(columns.into_iter().map(start).collect())
     }
 
-    fn starts_stage(&self) -> Stage {
-        let budget = STAGE_STEPS / self.movable_faults().count().max(1) as u64;
-        let with_search = |fault: &Fault| {
-            let vary = Vary {
-                path: Path::fault(fault.id(), FaultKey::AT).into(),
-                from: Span::ZERO,
-                to: self.scenario.duration.0,
-            };
-            Some((fault.clone(), StripSearch::of_own_path(&self.document, &vary)?.with_budget(budget)))
+    /// Takes the results of all cells. Without damage, a lost grant is the violation that was sought.
+    fn sum_up(&mut self, cells: Vec<(FixColumn, Option<Shown>)>) {
+        let lost_grant = |(column, cell): &(FixColumn, Option<Shown>)| {
+            let cell =
+                cell.as_ref().filter(|cell| cell.judged.verdict.lost_acks > 0 && !cell.is_own_retry)?;
+            Some((*column, BreakingRun::of_cell(&self.document, cell)?))
         };
-        Stage::Starts(self.movable_faults().rev().filter_map(with_search).collect())
+        self.found = cells.iter().find_map(lost_grant);
+        if self.found.is_some() {
+            return;
+        }
+        let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
+            .iter()
+            .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
+            .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
+        self.singles = self.singles.take().into_iter().chain(singles).reduce(Summary::join);
+        self.row = self.singles.clone().into_iter().chain(own).reduce(Summary::join);
     }
 }
 

@@ -90,12 +90,8 @@ impl RepairSearch {
         }
         let hits_one_process = |entry: &Entry| entry.role != Role::Servers;
         let kinds = Bounds::default().kinds;
-        let search = CounterexampleSearch::for_one_fault(
-            &calm,
-            (&kinds, u64::MAX),
-            Sought::Duplicates,
-            &hits_one_process,
-        )?;
+        let search =
+            CounterexampleSearch::for_one_fault(&calm, &kinds, Sought::Duplicates, &hits_one_process)?;
         let survey = search.survey();
         attempt.longest_pause = survey.lengths.longest;
         let is_death = |entry: &&Entry| {

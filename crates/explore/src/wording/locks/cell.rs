@@ -8,12 +8,14 @@ use scenario::{Availability, Data, Tone};
 use serde_json::{Value, json};
 
 use crate::kit::labels::coverage::Covered;
+use crate::kit::mark::Mark;
 use crate::kit::violation::Harm;
 use crate::questions::locks::Cell;
 use crate::wording::claims;
+use crate::wording::marks::{CellText, unknown};
 
 impl Cell {
-    /// Returns what happens to the lock and the data, in at most two words.
+    /// Returns what happens to the lock and the data, in at most two words. Tables show the [mark](Cell::mark) instead.
     pub const fn data_text(&self) -> &'static str {
         if self.lacks_token && !matches!(self.data, Data::Damaged) {
             return "no writes";
@@ -69,36 +71,42 @@ impl Cell {
 
     /// Returns the result in sentences.
     pub fn text(&self) -> String {
-        format!("{}. {}.", capitalised(&self.data_sentence()), self.idle_sentence())
+        if self.mark() == Mark::NotDone {
+            return self.result_sentence();
+        }
+        format!("{} {}.", self.result_sentence(), self.idle_sentence())
     }
 
-    fn data_sentence(&self) -> String {
-        let form = self.fault_text();
+    /// Returns the cell in the words that all tables share.
+    pub fn cell_text(&self) -> CellText {
+        CellText::new(self.mark(), self.text(), self.covered())
+    }
+
+    fn result_sentence(&self) -> String {
+        let (mark, form) = (self.mark(), self.fault_text());
         let when =
             if self.needs_no_fault { ", even without a fault".to_owned() } else { format!(" if {form}") };
-        let data = match self.data {
-            _ if self.lacks_token => "the fence rejects every write",
-            Data::Intact => "no data is damaged",
-            Data::NotModelled => "the scenario has no store",
-            _ => "the result for the data is unknown: a run has not settled, or the budget ran out",
+        let text = match (mark, self.harm()) {
+            (Mark::Unknown, _) => return unknown(self.covered()),
+            (_, Harm::Effects) => format!("damage{when}"),
+            (_, Harm::StaleWrite) => {
+                format!("damage: a stale write changes the data{when}; no effect is applied twice")
+            }
+            (_, Harm::Unjudged) => {
+                format!("damage: two workers work at once{when}, and no store can notice it")
+            }
+            (_, Harm::LostGrant) => format!("no damage, but the service loses a grant if {form}"),
+            (_, Harm::NoLock) => "no damage, but nothing keeps the second worker out".to_owned(),
+            (Mark::GrantedTwice, _) => format!("{} if {form}, and the store checks nothing", mark.text()),
+            _ if self.lacks_token => "no damage, but the fence rejects every write".to_owned(),
+            _ if !self.gets_work_done() => format!("{}, even without a fault", mark.text()),
+            (Mark::NoneFound, _) if self.data == Data::NotModelled => {
+                format!("none found: no two workers work at once if {form}")
+            }
+            (Mark::NoneFound, _) => format!("none found: no damage if {form}"),
+            _ => format!("{} if {form}", mark.text()),
         };
-        match self.harm() {
-            Harm::Effects => format!("data is damaged{when}"),
-            Harm::StaleWrite => {
-                format!("unsafe: a stale write changes the data{when}; no effect is applied twice")
-            }
-            Harm::Unjudged => format!("unsafe: two workers work at once{when}, and no store can notice it"),
-            Harm::LostGrant => format!("unsafe: the service loses a grant if {form}; {data}"),
-            Harm::NoLock => format!("unsafe: nothing keeps the second worker out; {data}"),
-            Harm::None if self.data == Data::NotModelled => {
-                format!("no two workers work at once in {} runs; {data}", self.runs)
-            }
-            Harm::None if self.lacks_token || self.data != Data::Intact => data.to_owned(),
-            Harm::None if self.is_at_risk => {
-                format!("data is at risk: two workers work at once if {form}, and the store checks nothing")
-            }
-            Harm::None => format!("data is intact in {} runs", self.runs),
-        }
+        format!("{}.", capitalised(&text))
     }
 
     fn idle_sentence(&self) -> String {
@@ -130,6 +138,7 @@ impl Cell {
 
     pub(super) fn json(&self) -> Value {
         json!({
+            "mark": self.mark().name(),
             "data": self.data.name(),
             "unsafe": self.is_unsafe(),
             "availability": self.availability.name(),

@@ -1,5 +1,6 @@
 //! The sentences with which a table opens.
 
+use document::lint::{Level, Rule};
 use document::model::Client;
 use document::product::Evidence;
 use document::text::{capitalised, join_words};
@@ -25,20 +26,27 @@ impl LockReport<'_> {
 
     fn sentences(self) -> Vec<String> {
         let standing = self.standing();
-        let Standing { common, best, weaker, broken, unfit, unjudged, unfinished, .. } = &standing;
+        let Standing { common, best, weaker, stalled, broken, unfit, unjudged, unfinished, .. } = &standing;
         if !unfinished.is_empty() {
             let lacking = subject(unfinished, "lacks", "lack");
             return vec![format!(
                 "The search was interrupted, and {lacking} some results. So the table has no conclusion."
             )];
         }
-        if best.is_empty() && weaker.is_empty() && broken.is_empty() && unjudged.is_empty() {
+        if best.is_empty()
+            && weaker.is_empty()
+            && stalled.is_empty()
+            && broken.is_empty()
+            && unjudged.is_empty()
+        {
             let only = if unfit.is_empty() {
                 "Without a lock, nothing keeps a second worker out. Only the store can protect the data."
+            } else if self.cells.iter().flatten().any(|cell| !cell.gets_work_done()) {
+                "The job is not done with any of these locks, even without a fault, so none of them is safe."
             } else {
                 "None of these locks has a result for this job. The notes say why."
             };
-            return vec![only.to_owned()];
+            return vec![self.with_lint_errors(only.to_owned())];
         }
         let (first, mut clauses) = (standing.first_sentence(self.table.setup.has_presets), Vec::new());
         if self.table.setup.has_presets && (1..self.faults.len()).contains(&common.len()) && !best.is_empty()
@@ -46,6 +54,14 @@ impl LockReport<'_> {
             clauses.push(format!("{} safe under the other faults", subject(best, "stays", "stay")));
         }
         clauses.extend(standing.weaker_clauses());
+        for same in stalled.chunk_by(|(_, faults), (_, next)| faults == next) {
+            let rows: Vec<&LockRow> = same.iter().map(|(row, _)| *row).collect();
+            clauses.push(format!(
+                "{} the job undone after {}",
+                subject(&rows, "leaves", "leave"),
+                either(&same[0].1)
+            ));
+        }
         for (row, faults) in unjudged {
             clauses.push(format!("{} could not be judged under {}", name(row), either(faults)));
         }
@@ -105,26 +121,57 @@ impl LockReport<'_> {
         };
         if common.is_empty() && !best.is_empty() {
             return match (best.len(), best.iter().any(|row| row.is_own())) {
-                (1, true) => with_exception("Keep your lock."),
+                (1, true) => self.with_lint_errors(with_exception("Keep your lock.")),
                 (1, false) => with_exception(&format!("Choose {}.", name(best[0]))),
-                _ => with_exception("Among the safe ones, choose by the time in which nobody works."),
+                _ => self.with_lint_errors(with_exception(
+                    "Among the safe ones, choose by the time in which nobody works.",
+                )),
             };
         }
-        if self.loses_only_grants() {
-            return with_exception(
-                "The lock can be granted twice, but the store's check kept the data intact.",
+        if common.is_empty() && standing.weaker.is_empty() && standing.broken.is_empty() {
+            return self.with_lint_errors(
+                "A job that is not done is not safe: open those runs to see why it stops.".to_owned(),
             );
+        }
+        if self.loses_only_grants() {
+            let mut advice =
+                "The lock can be granted twice, but the store's check kept the data intact.".to_owned();
+            let undone = self.undone();
+            if !undone.is_empty() {
+                advice += &format!(" The job can stay undone after {}.", either(&undone));
+            }
+            return self.with_lint_errors(with_exception(&advice));
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
         let Some(protection) = self.protection() else {
             if self.checks_writes() {
                 return format!("{subject} enough, and no other check at the store repairs these runs.");
             }
-            return format!("{subject} enough by itself: the store has to reject stale and repeated writes.");
+            return self.with_lint_errors(format!(
+                "{subject} enough by itself: the store has to reject stale and repeated writes."
+            ));
         };
         let action = joined(&protection.remedies, |remedy| &remedy.action);
         let rest = if protection.defeats > 0 { " That does not repair every run." } else { "" };
         format!("{subject} enough by itself: {action}.{rest}")
+    }
+
+    /// Adds the errors that `lint` finds in the user's own row, one for each rule.
+    fn with_lint_errors(self, mut advice: String) -> String {
+        let Some(LockRow { document, .. }) = self.table.rows.iter().find(|row| row.is_own()) else {
+            return advice;
+        };
+        let findings = document.scenario().map(|scenario| document.lint(&scenario)).unwrap_or_default();
+        let errors = Rule::ALL.iter().filter(|rule| rule.level() == Level::Error);
+        let first_of = |rule: &Rule| {
+            Some(findings.iter().find(|finding| finding.rule == *rule)?.problem.message.as_str())
+        };
+        let messages: Vec<&str> = errors.filter_map(first_of).collect();
+        if !messages.is_empty() {
+            let errors = if messages.len() == 1 { "an error" } else { "errors" };
+            advice += &format!(" But `lint` finds {errors}: {}", messages.join(" "));
+        }
+        advice
     }
 }
 
@@ -147,6 +194,8 @@ impl Standing<'_> {
             format!("{} {result} with {locks}", capitalised(&either(&self.common)))
         } else if self.is_open() {
             "No run did damage, but some have no result".to_owned()
+        } else if self.best.is_empty() && self.weaker.is_empty() && self.broken.is_empty() {
+            "No run did damage, but the job is not always done".to_owned()
         } else if self.best.is_empty() && !self.unjudged.is_empty() {
             "None of these locks was shown to be safe under all faults".to_owned()
         } else if self.best.is_empty() {

@@ -6,16 +6,17 @@ use serde_json::{Map, Value, json};
 
 use super::cell::link;
 use crate::kit::labels::coverage::Covered;
+use crate::kit::mark::Mark;
 use crate::questions::locks::{Cell, LockFault, LockReport, LockRow, LockTable};
+use crate::wording::marks::CellText;
 
 const NO_RESULT: &str = "The lock is not granted even without a fault, or the search was interrupted.";
 
 /// In these functions, `cells` has the results of [`LockTable::searches`]. [`LockTable::report`] has all columns.
 impl LockTable {
     /// Explains the words in the cells.
-    pub const LEGEND: &str = "A cell has the worst result over sampled starts of the fault: what happens to the data, \
-                              and the longest time in which nobody works. Unsafe: the lock fails to keep a second \
-                              worker out, but no effect is applied twice.";
+    pub const LEGEND: &str = "A cell has the worst result over sampled starts of the fault, and the longest time in \
+                              which nobody works.";
 
     fn short_report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {
         LockReport { table: self, faults: &LockFault::ALL, cells }
@@ -59,13 +60,20 @@ impl LockReport<'_> {
         [self.other_fault_notes(), self.setup_notes(), self.faultless_notes(), covered].concat()
     }
 
+    /// Explains the marks that the cells have: "✓ none found".
+    pub fn legend(self) -> Vec<String> {
+        CellText::legend(&self.cells.iter().flatten().map(Cell::cell_text).collect::<Vec<_>>())
+    }
+
     fn other_fault_notes(self) -> Vec<String> {
         let mut notes = Vec::new();
         for (row, cells) in self.rows() {
             for cell in cells.iter().flatten() {
                 let Some(fault) = cell.other_fault() else { continue };
-                let (title, column, result) = (row.title(), cell.fault.title(), cell.data_text());
-                notes.push(format!("{title}, {column}: {result} not by the column's fault, but if {fault}."));
+                let (title, column, result) = (row.title(), cell.fault.title(), cell.mark().text());
+                notes.push(format!(
+                    "{title}, {column}: {result} if {fault}, which is not the column's usual fault."
+                ));
             }
         }
         notes
@@ -137,7 +145,7 @@ impl LockReport<'_> {
     fn cells_json(self, row: &LockRow, cells: &[Option<Cell>]) -> Map<String, Value> {
         let reason = if row.problem.is_some() { row.needs() } else { Some(NO_RESULT.to_owned()) };
         let entry = |fault: LockFault, cell: Option<&Cell>| {
-            let empty = || json!({ "data": null, "availability": null, "text": reason, "link": null, "coverage": null, "claims": [] });
+            let empty = || json!({ "mark": Mark::Unknown.name(), "data": null, "availability": null, "text": reason, "link": null, "coverage": null, "claims": [] });
             (fault.name().to_owned(), cell.map_or_else(empty, Cell::json))
         };
         let mut entries: Vec<_> =
@@ -158,17 +166,18 @@ impl LockReport<'_> {
         let mut out = format!("{}\n\n", self.conclusion());
         let _ = write!(out, "| Lock | {} |\n|---|{}\n", titles.join(" | "), "---|".repeat(titles.len()));
         let mut links = String::new();
-        for (row, cells) in self.rows() {
+        for (row, cells) in self.shown_rows() {
             let _ = write!(out, "| {} |", row.title());
             for cell in cells {
                 let Some(cell) = cell else {
                     out += " no result |";
                     continue;
                 };
-                let mark = if cell.is_unsafe() { "**" } else { "" };
+                let stress = if cell.mark() == Mark::Damage { "**" } else { "" };
                 let when =
                     cell.other_fault().map(|fault| format!(" if {}", escaped(&fault))).unwrap_or_default();
-                let mut text = format!("{mark}{}{mark}{when}, {}", cell.data_text(), cell.idle_text());
+                let mut text =
+                    format!("{stress}{}{stress}{when}, {}", cell.cell_text().label(), cell.idle_text());
                 if let Some(page) = page {
                     let label = format!("{}-{}", row.lock, cell.fault.name());
                     let _ = write!(links, "\n[{label}]: <{page}{}>", cell.link());
@@ -178,7 +187,13 @@ impl LockReport<'_> {
             }
             out.push('\n');
         }
-        let _ = write!(out, "\n{} {}\n\n", LockTable::LEGEND, escaped(&self.table.setup.text()));
+        let _ = write!(
+            out,
+            "\n{}\n\n{} {}\n\n",
+            self.legend().join("; "),
+            LockTable::LEGEND,
+            escaped(&self.table.setup.text())
+        );
         for note in self.notes() {
             let _ = writeln!(out, "- {}", escaped(&note));
         }

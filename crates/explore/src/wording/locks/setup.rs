@@ -125,7 +125,7 @@ impl LockRow {
             Lock::Zookeeper(_) if !has_library => {
                 "Unlike Curator, the holder counts from its last answered ping."
             }
-            Lock::PostgresRow(_) => "No standby; an asynchronous one could lose a grant.",
+            Lock::PostgresRow(_) => "No standby.",
             Lock::Kubernetes(_) => "The model has no second API server.",
             _ => return None,
         };

@@ -12,23 +12,23 @@ use scenario::{Assessment, Judged, Simulation, simulate, why};
 use super::candidate::{Attempt, Candidate, Tried};
 use super::cells::{Cells, Searched};
 use super::cost::cost;
-use super::exposure::{self, Exposure};
+use super::exposure::Exposure;
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
 use super::labels::left_out;
 use super::order::Order;
 use super::price::{Price, loses_host};
 use super::rows::Rows;
 use super::variations::{Range, described, harm};
-use super::{Cost, Failure, Fix, Fixes, choice};
+use super::{Cost, Failure, Fix, FixColumn, Fixes, choice, system};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
+use crate::kit::mark::Mark;
 use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
-use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::search::Search;
 use crate::kit::strip::Strip;
 use crate::kit::trial::remedied;
 use crate::kit::vary::Vary;
-use crate::questions::counterexample::CounterexampleSearch;
 
 /// Search for [`Fixes`], which can be interrupted at any time.
 ///
@@ -39,8 +39,6 @@ pub struct FixSearch {
     subject: Arc<Subject>,
     round: Round,
     parts: Vec<Part>,
-    /// Search for a fault that does damage, during its round.
-    exposure: Option<CounterexampleSearch>,
     /// Searches for the takeover without a fix, and then with each listed one.
     prices: Vec<Price>,
     goals: Vec<Arc<Goal>>,
@@ -58,6 +56,10 @@ pub struct FixSearch {
     budget: u64,
     /// True if the caller has set the budget, so that it includes the prices.
     is_budget_strict: bool,
+    /// See [`FixSearch::for_every_cell`].
+    repairs_every_cell: bool,
+    /// See [`FixSearch::extended`].
+    extensions: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, PartialOrd, Debug)]
@@ -67,7 +69,7 @@ enum Round {
     Written,
     /// Varies its faults.
     Varied,
-    /// Looks for another fault that does damage, and varies that one.
+    /// Searches the first row for another fault that does damage, and varies that one.
     Exposure,
     Exposed,
     /// Chooses the runs to repair.
@@ -176,6 +178,7 @@ impl FixSearch {
             is_chosen,
             has_added_fault: false,
             exposure: None,
+            exposed_in: None,
             is_by_design: false,
             protections,
             at_duration,
@@ -189,7 +192,6 @@ impl FixSearch {
             subject,
             round: Round::New,
             parts,
-            exposure: None,
             prices,
             goals,
             untried,
@@ -201,6 +203,8 @@ impl FixSearch {
             found,
             budget: Self::STEPS_MAX,
             is_budget_strict: false,
+            repairs_every_cell: false,
+            extensions: 0,
         })
     }
 
@@ -211,6 +215,19 @@ impl FixSearch {
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
         Self { budget, is_budget_strict: true, ..self }
+    }
+
+    /// Also seeks remedies if the scenario fails only by a holder's own retry, or by another fault after which the lock is
+    /// stuck or the job is not done. Otherwise, such a scenario [needs no fix](Fixes::needs_no_fix).
+    #[must_use]
+    pub fn for_every_cell(self) -> Self {
+        Self { repairs_every_cell: true, ..self }
+    }
+
+    /// Quadruples the budget of each cell this number of times, for cells that are [unknown](Mark::Unknown) with the usual one.
+    #[must_use]
+    pub fn extended(self, times: u32) -> Self {
+        Self { extensions: times, ..self }
     }
 
     /// Runs about `runs` simulations. Returns true if the search is over.
@@ -228,15 +245,13 @@ impl FixSearch {
         while self.round != Round::Over
             && self.parts.iter().all(Part::is_over)
             && self.prices.iter().all(Price::is_over)
-            && self.exposure.iter_mut().all(|search| search.round().is_empty())
         {
             self.collect();
             self.start_round();
         }
         let tasks = self.parts.iter_mut().filter(|part| !part.is_over()).map(|part| part as &mut dyn Search);
         let prices = self.prices.iter_mut().filter(|price| !price.is_over());
-        let faults = self.exposure.iter_mut().flat_map(CounterexampleSearch::round);
-        tasks.chain(prices.map(|price| price as &mut dyn Search)).chain(faults).collect()
+        tasks.chain(prices.map(|price| price as &mut dyn Search)).collect()
     }
 
     /// Returns the finished part of the search, from 0 to 1.
@@ -246,9 +261,7 @@ impl FixSearch {
         match self.round {
             Round::New | Round::Written => 0.0,
             Round::Varied => 0.05 + done / 10.0,
-            Round::Exposure => {
-                0.15 + self.exposure.as_ref().map_or(1.0, CounterexampleSearch::progress) / 10.0
-            }
+            Round::Exposure => 0.15 + self.share_of_cells() / 10.0,
             Round::Exposed | Round::Goals | Round::Protections => 0.25,
             Round::Remedies(size) => 0.25 + size as f64 / 20.0,
             Round::Shares => 0.45,
@@ -321,9 +334,6 @@ impl FixSearch {
 
     /// Takes over the results of the parts.
     fn collect(&mut self) {
-        if let Some(search) = self.exposure.take() {
-            self.take_exposure(search);
-        }
         let finished = self.parts.extract_if(.., |part| part.task.is_over);
         let results: Vec<_> = finished.map(|part| (part.task.runner, part.task.found)).collect();
         let subject = Arc::make_mut(&mut self.subject);
@@ -372,28 +382,48 @@ impl FixSearch {
     }
 
     /// Takes over the fault that does damage. If nothing else goes wrong, its starts vary instead of the document's faults.
-    fn take_exposure(&mut self, search: CounterexampleSearch) {
-        let mut found = search.single_fault();
-        self.found.runs += found.work.runs;
-        self.table_steps += found.work.steps;
-        let mut lost_grant = None;
-        if found.loses_only_grant {
-            (lost_grant, found.flaw) = (found.fault.take().map(|(fault, _)| fault), None);
-        }
+    fn take_exposure(&mut self) -> Round {
+        let columns = self.exposing_columns();
+        let mut row = self.cells[0].shown(&columns);
         let subject = Arc::make_mut(&mut self.subject);
-        subject.exposure = Exposure::of(subject, &found);
-        let has_harmful_fault = subject.exposure.as_ref().is_some_and(|exposure| exposure.has_fault);
+        let Some(written) = subject.written else { return self.choose_goals() };
+        let has_failed = !failures(subject, &written).is_empty();
+        let damage = Exposure::of_damage(subject, &row);
+        let has_harmful_fault = damage.as_ref().is_some_and(|(_, exposure)| exposure.has_fault);
         subject.is_by_design =
             has_harmful_fault && !subject.scenario.store.is_empty() && subject.has_only_takeovers();
-        if !subject.is_by_design && subject.written.is_some_and(|run| !failures(subject, &run).is_empty()) {
-            return;
+        let other = if self.repairs_every_cell { Exposure::of_other_failure(&row) } else { None };
+        if has_failed && !subject.is_by_design {
+            // The scenario's own failure has the remedies for the lock and the work already.
+            let exposure = damage.or(other).map(|(_, exposure)| exposure);
+            subject.exposure = exposure.filter(|exposure| exposure.failure == Failure::Damage);
+            return self.choose_goals();
         }
-        self.found.flaw =
-            subject.written.and_then(|run| left_out(subject, &run, &found, lost_grant.as_ref()));
-        self.found.is_cut_short |=
-            found.flaw.is_none() && (!found.covered.is_complete || found.covered.unsettled > 0);
+        (subject.exposed_in, subject.exposure) = damage.or(other).unzip();
+        if subject.exposure.is_some() {
+            row.clear();
+        } else {
+            self.found.is_cut_short |=
+                row.len() < columns.len() || row.iter().any(|(_, shown)| shown.mark == Mark::Unknown);
+        }
+        self.found.flaw = left_out(subject, &written, &row);
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
             (subject.ranges, subject.has_added_fault, subject.exposure) = (vec![range], true, None);
+        } else if subject.is_by_design {
+            // The waits at other starts of the crash are by design too.
+            subject.ranges.clear();
+        }
+        self.vary(Round::Exposed)
+    }
+
+    /// Returns the columns of the first row that precede the choice of the runs to repair.
+    fn exposing_columns(&self) -> Vec<FixColumn> {
+        let subject = &self.subject;
+        let has_failed = subject.written.is_some_and(|run| !failures(subject, &run).is_empty());
+        if has_failed {
+            system::common_columns(&subject.scenario)
+        } else {
+            system::columns(&subject.scenario)
         }
     }
 
@@ -422,12 +452,6 @@ impl FixSearch {
         (self.budget / 100 * percent).saturating_sub(self.found.steps)
     }
 
-    /// Returns the steps for the search for a fault that does damage. Like those of the cells, its sweeps have their own
-    /// budget, unless the caller has set one.
-    fn exposure_budget(&self, percent: u64) -> u64 {
-        if self.is_budget_strict { self.left(percent).saturating_sub(self.table_steps) } else { STEPS_MAX }
-    }
-
     fn add(&mut self, budget: u64, part: Arc<Body>) {
         let body = move |runner: &mut Runner, output: &mut Option<Output>| {
             part(runner).map(|done| *output = Some(done))
@@ -435,6 +459,7 @@ impl FixSearch {
         let mut task = Task::new(Work::steps(budget), None, Arc::new(body));
         task.runner.run_max = self.run_steps().saturating_mul(20).clamp(400_000, Simulation::STEPS_MAX);
         task.runner.is_limit_strict = self.is_budget_strict;
+        task.runner.extensions = self.extensions;
         self.parts.push(Part { task, runs_left: u64::MAX });
     }
 
@@ -443,7 +468,8 @@ impl FixSearch {
             Round::New => self.run_as_written(),
             Round::Written => self.vary(Round::Varied),
             Round::Varied => self.look_for_exposure(),
-            Round::Exposure => self.vary(Round::Exposed),
+            Round::Exposure if !self.parts.is_empty() => self.next_turn(Round::Exposure),
+            Round::Exposure => self.take_exposure(),
             Round::Exposed => self.choose_goals(),
             Round::Goals => self.try_protections(),
             Round::Protections => self.show_protections(),
@@ -503,7 +529,7 @@ impl FixSearch {
         round
     }
 
-    /// Starts the search for a fault that does damage if all runs so far have settled without damage.
+    /// Starts the first row of the table if all runs so far have settled without damage.
     fn look_for_exposure(&mut self) -> Round {
         let subject = &self.subject;
         let Some(written) = subject.written.filter(|run| run.assessment.unsettled.is_none()) else {
@@ -518,12 +544,16 @@ impl FixSearch {
         let has_failed = Failure::of(written.assessment).is_some();
         let percent = if has_failed { 25 } else { 50 };
         let is_too_long = has_failed && Self::EXPOSURE_RUNS_MIN * self.run_steps() > self.left(percent);
-        if is_wanted && is_too_long {
-            self.found.is_cut_short = true;
-        } else if is_wanted {
-            self.exposure = exposure::search(subject, self.exposure_budget(percent));
+        self.found.is_cut_short |= is_wanted && is_too_long;
+        if !is_wanted || is_too_long {
+            return self.choose_goals();
         }
-        Round::Exposure
+        let (row, columns) = (self.add_row(None), self.exposing_columns());
+        let share = (self.left(percent) / columns.len() as u64).max(1);
+        for column in columns {
+            self.add_cell(row, column, if self.is_budget_strict { share } else { u64::MAX });
+        }
+        self.next_turn(Round::Exposure)
     }
 
     fn choose_goals(&mut self) -> Round {

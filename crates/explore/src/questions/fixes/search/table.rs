@@ -13,7 +13,7 @@ use crate::questions::fixes::purpose::damages_data;
 use crate::questions::fixes::tuned::is_outage;
 use crate::questions::fixes::variations::varied;
 use crate::questions::fixes::{
-    CellResult, FailedRun, Failure, Fix, FixColumn, FixTable, FixTableRow, Purpose,
+    CellResult, FailedRun, Failure, Fix, FixCell, FixColumn, FixTable, FixTableRow, Purpose,
 };
 use crate::questions::locks::LockFault;
 
@@ -26,11 +26,15 @@ const TURN: (u64, u64) = (12, 200);
 impl FixSearch {
     /// Returns the intermediate or final table. Its rows refer to the fixes of [`FixSearch::result`].
     pub fn table(&self) -> FixTable {
+        let table = self.whole_table();
+        if table.failure.is_some() { table } else { FixTable::default() }
+    }
+
+    /// Returns the same table, which has its first row also if there is nothing to repair.
+    pub fn whole_table(&self) -> FixTable {
         let mut search = self.clone();
         search.collect();
-        let (Some(columns), Some(goal)) = (search.columns(), search.goals.first().cloned()) else {
-            return FixTable::default();
-        };
+        let (columns, goal) = (search.columns(), search.goals.first().cloned());
         let candidates: Vec<Option<usize>> =
             std::iter::once(None).chain(search.rows.0.iter().copied().map(Some)).collect();
         let shown: Vec<&Cells> = candidates.iter().filter_map(|tried| search.cells_of(*tried)).collect();
@@ -41,10 +45,12 @@ impl FixSearch {
         for row in &mut rows {
             row.fix = row.fix.and_then(|tried| listed.iter().position(|index| *index == tried));
         }
-        let own_fault = goal.fault.as_ref().or(columns.own_faults.first());
+        let own_fault = goal.as_ref().and_then(|goal| goal.fault.as_ref()).or(columns.own_faults.first());
         FixTable {
             rows,
-            failure: Some(goal.run.failure),
+            failure: goal.as_ref().map(|goal| goal.run.failure),
+            is_about_other_run: goal.as_ref().is_some_and(|goal| !goal.run.changes.is_empty()),
+            own_column: columns.own_column,
             is_outage: own_fault.is_some_and(|fault| is_outage(&self.subject.scenario, fault)),
             own_kind: own_fault.map(Fault::kind),
             own_faults: columns.own_faults.len(),
@@ -75,19 +81,18 @@ impl FixSearch {
     /// search cannot go on afterwards.
     pub(super) fn complete_fixes(&mut self) -> Vec<usize> {
         let mut listed = if self.round < Round::Cells { self.chosen() } else { self.listed.clone() };
-        if let Some(columns) = self.columns() {
-            for cells in &self.cells {
-                if let Some(fix) = cells.tried.and_then(|index| self.tried[index].fix.as_mut()) {
-                    cells.complete(fix, &columns, &self.cells);
-                }
+        let columns = self.columns();
+        for cells in &self.cells {
+            if let Some(fix) = cells.tried.and_then(|index| self.tried[index].fix.as_mut()) {
+                cells.complete(fix, &columns, &self.cells);
             }
         }
         self.order().sort(&mut listed);
         listed
     }
 
-    fn columns(&self) -> Option<Columns> {
-        Some(Columns::of(&self.subject, self.goals.first()?))
+    fn columns(&self) -> Columns {
+        Columns::of(&self.subject, self.goals.first().map(|goal| &**goal))
     }
 
     fn cells_of(&self, tried: Option<usize>) -> Option<&Cells> {
@@ -116,10 +121,13 @@ impl FixSearch {
     /// Starts the checks at a store before the other remedies, if their rows come first. Long runs need their budget for the
     /// settings.
     pub(super) fn try_protections(&mut self) -> Round {
-        if self.goals.is_empty() {
-            return self.start_prices();
+        if self.cells.is_empty() {
+            self.add_row(None);
         }
-        self.add_row(None);
+        if self.goals.is_empty() {
+            return self.fill_cells();
+        }
+        self.add_cell(0, FixColumn::ThisRun, u64::MAX);
         self.plan(1);
         let is_check =
             |one: &Candidate| one.goal == 0 && one.of_lint.is_none() && one.kinds[0].is_store_check();
@@ -181,6 +189,7 @@ impl FixSearch {
     /// Starts the runs that decide whether a fix is offered, and with which purpose.
     fn vary_with(&mut self, index: usize, fix: Fix) {
         let row = self.add_row(Some(index));
+        self.add_cell(row, FixColumn::ThisRun, u64::MAX);
         if self.order().purpose(&fix) == Purpose::Protect {
             let (remedied, cell) = (self.cells[row].remedied.clone(), self.cell_search(row, PAUSE));
             let part = move |runner: &mut Runner| {
@@ -202,9 +211,16 @@ impl FixSearch {
     }
 
     /// A check that a paused worker gets past does not make the incident harmless. A correction and a fence on the user's own
-    /// lock then have the other purpose, and any other new check is dropped.
+    /// lock then have the other purpose, and any other new check is dropped. A check with which a pause leaves the job undone
+    /// keeps its purpose, but follows those that no fault defeats.
     fn judge_checks(&mut self) {
         for cells in &self.cells {
+            if let Some(undone) = cells.get(PAUSE).and_then(FixCell::undone)
+                && let Some(fix) = cells.tried.and_then(|index| self.tried[index].fix.as_mut())
+                && !fix.still_breaks.contains(&undone)
+            {
+                fix.still_breaks.push(undone);
+            }
             let pause =
                 cells.get(PAUSE).and_then(|cell| cell.failed.clone()).filter(FailedRun::pauses_worker);
             let (Some(index), Some(pause)) = (cells.tried, pause) else { continue };
@@ -218,28 +234,29 @@ impl FixSearch {
         }
     }
 
-    /// Starts the first cell of a candidate, or of the scenario as it is. Returns the index of its cells.
-    fn add_row(&mut self, tried: Option<usize>) -> usize {
+    /// Makes room for the cells of a candidate, or of the scenario as it is. Returns their index.
+    pub(super) fn add_row(&mut self, tried: Option<usize>) -> usize {
         let fix = tried.and_then(|index| self.tried[index].fix.as_ref());
         self.cells.push(Cells {
             tried,
             remedied: Arc::new(Remedied::new(&self.subject, fix)),
             searched: Vec::new(),
         });
-        let row = self.cells.len() - 1;
-        self.add_cell(row, FixColumn::ThisRun, u64::MAX);
-        row
+        self.cells.len() - 1
     }
 
-    fn add_cell(&mut self, row: usize, column: FixColumn, budget: u64) {
+    pub(super) fn add_cell(&mut self, row: usize, column: FixColumn, budget: u64) {
         self.add(budget, self.cell_search(row, column));
     }
 
     fn cell_search(&self, row: usize, column: FixColumn) -> Arc<Body> {
-        let (subject, goal) = (self.subject.clone(), self.goals[0].clone());
+        let (subject, goal) = (self.subject.clone(), self.goals.first().cloned());
         let (remedied, fix) = (self.cells[row].remedied.clone(), self.fix_of(&self.cells[row]).cloned());
         let part = move |runner: &mut Runner| {
-            Ok(Output::Cell(row, Box::new(remedied.search(runner, (&subject, &goal), fix.as_ref(), column)?)))
+            Ok(Output::Cell(
+                row,
+                Box::new(remedied.search(runner, (&subject, goal.as_deref()), fix.as_ref(), column)?),
+            ))
         };
         Arc::new(part)
     }
@@ -247,7 +264,7 @@ impl FixSearch {
     /// Returns the cells that are still needed, each with the index of its row: those of the table, and then those of the fixes
     /// without a row.
     fn open_cells(&self) -> [Vec<(usize, FixColumn)>; 2] {
-        let columns = self.columns().map(|columns| columns.searched()).unwrap_or_default();
+        let columns = self.columns().searched();
         let place = |tried: Option<usize>| self.cells.iter().position(|cells| cells.tried == tried);
         let shown: Vec<usize> = place(None)
             .into_iter()
@@ -270,7 +287,7 @@ impl FixSearch {
         self.left(100).saturating_sub(self.table_steps)
     }
 
-    /// Gives each open cell its next turn, so that all have their first runs before any has many.
+    /// Starts the open cells, or continues them.
     pub(super) fn fill_cells(&mut self) -> Round {
         if self.parts.is_empty() {
             let groups = self.open_cells();
@@ -286,10 +303,15 @@ impl FixSearch {
                 self.add_cell(row, column, budget);
             }
         }
+        self.next_turn(Round::Cells)
+    }
+
+    /// Gives each open cell its next turn, so that all have their first runs before any has many.
+    pub(super) fn next_turn(&mut self, round: Round) -> Round {
         for part in &mut self.parts {
             part.runs_left = part.task.runner.spent.runs.clamp(TURN.0, TURN.1);
         }
-        Round::Cells
+        round
     }
 
     /// Returns the finished part of all cells, from 0 to 1.
