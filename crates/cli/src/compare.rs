@@ -3,12 +3,13 @@
 use anyhow::{Context as _, Result, anyhow, bail};
 use document::hint;
 use explore::{Cell, CellSearch, LockFault, LockReport, LockTable, Search};
-use scenario::{Availability, Tone};
+use scenario::Tone;
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
 use crate::args::{CompareArgs, CompareFormat};
-use crate::fail_on::{Finding, Findings};
+use crate::fail_on::Findings;
+use crate::marks::{legend, tone};
 use crate::output::{Styled, print};
 use crate::scenarios::{NamedDocument, problems_error};
 use crate::tolerances::load;
@@ -76,7 +77,8 @@ fn text(table: &LockTable, report: LockReport<'_>) -> Styled {
     let (mut out, wrap) = (Styled::default(), Wrap::for_output(PIPE_WIDTH));
     out.push(&(wrap.item("", &report.conclusion()) + "\n"));
     grid(&mut out, report);
-    out.push(&format!("\n{}", wrap.item("", &format!("{} {}", LockTable::LEGEND, table.setup.text()))));
+    out.push(&format!("\n{}", legend(&report.legend())));
+    out.push(&wrap.item("", &format!("{} {}", LockTable::LEGEND, table.setup.text())));
     for note in report.notes() {
         out.push(&wrap.item("- ", &note));
     }
@@ -99,18 +101,12 @@ impl Entry {
 
     fn of_data(cell: &Cell) -> Self {
         // A note below the table names the fault.
-        let mark = if cell.other_fault().is_some() { "*" } else { "" };
-        let text = format!("{}{mark}", cell.data_text());
-        let (text, tone) = match Findings::of_cell(cell).violation {
-            Finding::Present => (text.to_uppercase(), Tone::Bad),
-            Finding::Absent if cell.availability != Availability::NoProgress => (text, Tone::Good),
-            Finding::Absent | Finding::Unknown(_) => (text, Tone::Fault),
-        };
-        Self { text, tone: Some(tone) }
+        let star = if cell.other_fault().is_some() { "*" } else { "" };
+        Self { text: format!("{}{star}", cell.cell_text().label()), tone: Some(tone(cell.mark())) }
     }
 }
 
-/// Adds the table, with two lines for the headings and for each lock.
+/// Adds the table, with two lines for the headings and for each lock. An empty line sets the user's own row apart.
 fn grid(out: &mut Styled, report: LockReport<'_>) {
     let line = |title: &str, cells: Vec<Entry>| [Entry::plain(title)].into_iter().chain(cells).collect();
     let heading = |fault: &LockFault| {
@@ -119,12 +115,15 @@ fn grid(out: &mut Styled, report: LockReport<'_>) {
     };
     let (above, below) = LockFault::COLUMNS.iter().map(heading).unzip();
     let mut lines: Vec<Vec<Entry>> = vec![line("", above), line("", below)];
-    for (row, cells) in report.rows() {
+    for (row, cells) in report.shown_rows() {
         let data = |cell: &Option<Cell>| cell.as_ref().map_or_else(|| Entry::plain("-"), Entry::of_data);
         lines.push(line(&row.title(), cells.iter().map(data).collect()));
         if cells.iter().any(Option::is_some) {
             let idle = cells.iter().map(|cell| cell.as_ref().map(Cell::short_idle_text).unwrap_or_default());
             lines.push(line("  idle", idle.map(|text| Entry::plain(&text)).collect()));
+        }
+        if row.is_own() && report.rows().count() > 1 {
+            lines.push(line("", LockFault::COLUMNS.iter().map(|_| Entry::plain("")).collect()));
         }
     }
     let width =

@@ -3,8 +3,8 @@
 //! A command passes only if it has looked for the finding and has not seen it. If it cannot tell, the exit code is 3.
 
 use clap::ValueEnum;
-use explore::{Cell, SearchAnswer, SearchEnd};
-use scenario::{Assessment, Availability, Data, Run, Trial, Verdict};
+use explore::{Cell, Mark, SearchAnswer, SearchEnd};
+use scenario::{Assessment, Data, Run, Trial, Verdict};
 
 use crate::CommandOutcome;
 use crate::output::print_warning;
@@ -127,7 +127,7 @@ impl Findings {
     pub(crate) fn of_rows<'a>(rows: impl Iterator<Item = &'a [Option<Cell>]>) -> Self {
         let missing = Self::both(Finding::Unknown("a cell has no result"));
         let of_row = |cells: &[Option<Cell>]| {
-            let does_work = cells.iter().flatten().any(|cell| cell.availability != Availability::NoProgress);
+            let does_work = cells.iter().flatten().any(|cell| cell.mark() != Mark::NotDone);
             let has_cells = cells.iter().any(Option::is_some);
             let least = Self::both(if has_cells && !does_work { NO_WORK } else { Finding::Absent });
             cells.iter().map(|cell| cell.as_ref().map_or(missing, Self::of_cell)).fold(least, Self::worst)
@@ -135,7 +135,7 @@ impl Findings {
         rows.map(of_row).reduce(Self::worst).unwrap_or(missing)
     }
 
-    pub(crate) fn of_cell(cell: &Cell) -> Self {
+    fn of_cell(cell: &Cell) -> Self {
         let damage = damage_of(cell.data);
         if cell.is_unsafe() {
             let damage = if damage == Finding::Absent { STOPPED } else { damage };

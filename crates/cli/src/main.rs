@@ -17,6 +17,7 @@ mod junit;
 mod link;
 mod lint;
 mod live;
+mod marks;
 mod new;
 mod odds;
 mod output;

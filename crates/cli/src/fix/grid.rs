@@ -1,15 +1,13 @@
 //! Prints the table of remedies against faults within 80 columns.
 
-use explore::{CellResult, FixCell, FixTable, Fixes};
-use scenario::Tone;
+use explore::{CellText, FixTable, Fixes, Mark};
 
+use crate::marks::{legend, tone};
 use crate::output::Styled;
-use crate::wrap::{USUAL_COLUMNS, Wrap, paragraph};
+use crate::wrap::{USUAL_COLUMNS, Wrap};
 
 /// If the cells leave less room for the labels, those have lines of their own.
 const LABEL_MIN: usize = 22;
-/// Width of the longest cell, "✗ new".
-const CELL_MIN: usize = 5;
 
 /// Adds the table with its legend and its notes.
 pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
@@ -17,12 +15,24 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
     let titles: Vec<String> = shown.iter().map(|column| table.title(table.columns[*column])).collect();
     let titles: Vec<(&str, &str)> =
         titles.iter().map(|title| title.split_once(' ').unwrap_or(("", title))).collect();
-    let widths: Vec<usize> =
-        titles.iter().map(|(above, below)| above.len().max(below.len()).max(CELL_MIN) + 1).collect();
+    let widths_with = |text: fn(&CellText) -> String| -> Vec<usize> {
+        let width_of = |(column, (above, below)): (&usize, &(&str, &str))| {
+            let cells = table.rows.iter().filter_map(|row| table.cell_text(row, *column, fixes));
+            let widest = cells.map(|cell| text(&cell).chars().count()).max().unwrap_or(0);
+            above.len().max(below.len()).max(widest) + 1
+        };
+        shown.iter().zip(&titles).map(width_of).collect()
+    };
+    let has_room = widths_with(CellText::label).iter().sum::<usize>() <= USUAL_COLUMNS + 1;
+    let text: fn(&CellText) -> String = if has_room { CellText::label } else { short_label };
+    let widths = widths_with(text);
     let indent = (USUAL_COLUMNS + 1).saturating_sub(widths.iter().sum());
-    let is_beside = indent >= LABEL_MIN;
-    let wrap = Wrap::to(if is_beside { indent - 2 } else { USUAL_COLUMNS });
+    let wrap = Wrap::to(if indent >= LABEL_MIN { indent - 2 } else { USUAL_COLUMNS });
 
+    let conditions = table.conditions(fixes);
+    if !conditions.is_empty() {
+        out.push(&Wrap::for_output(USUAL_COLUMNS).item("", &conditions.join(" ")));
+    }
     out.push("\n");
     let (above, below): (Vec<&str>, Vec<&str>) = titles.into_iter().unzip();
     for words in [above, below] {
@@ -37,6 +47,7 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
         }
         let number = if row.fix.is_some() { format!("{number}. ") } else { String::new() };
         let label = wrap.item(&number, &table.label(row, fixes));
+        let is_beside = indent >= LABEL_MIN || label.chars().count() < indent;
         let (first, rest) = if is_beside { label.split_once('\n').unwrap_or_default() } else { ("", "") };
         if !is_beside {
             out.push(&label);
@@ -44,25 +55,17 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
         out.push(&format!("{first:indent$}"));
         for (place, (column, width)) in shown.iter().zip(&widths).enumerate() {
             let width = if place + 1 == shown.len() { 0 } else { *width };
-            match &row.cells[*column] {
-                Some(cell) => out.paint(tone(cell), &format!("{:width$}", text(cell))),
-                None => out.push(&format!("{:width$}", CellResult::Unknown.mark())),
-            }
+            let cell = table.cell_text(row, *column, fixes);
+            let label = cell.as_ref().map_or_else(|| Mark::Unknown.sign().to_owned(), text);
+            out.paint(tone(cell.map_or(Mark::Unknown, |cell| cell.mark)), &format!("{label:width$}"));
         }
         out.push(&format!("\n{rest}"));
     }
-    out.push(&format!("\n{}", paragraph(&table.legend().join("   "))));
-    out.push(&Wrap::for_output(USUAL_COLUMNS).item("", &table.notes(fixes).join(" ")));
+    out.push(&format!("\n{}", legend(&table.legend())));
+    out.push(&Wrap::for_output(USUAL_COLUMNS).item("", &table.remarks(fixes).join(" ")));
 }
 
-fn text(cell: &FixCell) -> String {
-    format!("{}{}", cell.result.mark(), if cell.is_new { " new" } else { "" })
-}
-
-const fn tone(cell: &FixCell) -> Tone {
-    match cell.result {
-        CellResult::Holds => Tone::Good,
-        CellResult::Fails => Tone::Bad,
-        _ => Tone::Fault,
-    }
+/// Returns the word of a mark without its sign, if it has one.
+fn short_label(cell: &CellText) -> String {
+    if cell.mark.word().is_empty() { cell.label() } else { cell.mark.word().to_owned() }
 }

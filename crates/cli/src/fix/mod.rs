@@ -17,17 +17,25 @@ use crate::all_cores::finish;
 use crate::args::{FixArgs, ListFormat};
 use crate::output::{Styled, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
-use crate::wrap::{item, paragraph};
+use crate::wrap::{USUAL_COLUMNS, Wrap, item, paragraph, terminal_columns};
+
+/// Most lines of a terminal that the summary has for one row of the table.
+const ROW_LINES: usize = 3;
 
 pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
     let search =
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
-    let search = finished(search.map_err(|problems| problems_error(&name, &problems))?)?;
-    let (fixes, table) = (search.result(), search.table());
-    let assumptions = listing::assumptions(&document, &scenario);
+    let mut search = search.map_err(|problems| problems_error(&name, &problems))?;
     let format = ListFormat::chosen(args.format, args.all);
+    // In JSON, `nothing_to_fix` is not about the holder's own retry or about the work under other faults.
+    if format != ListFormat::Json {
+        search = search.for_every_cell();
+    }
+    let search = finished(search)?;
+    let (fixes, table) = (search.result(), search.whole_table());
+    let assumptions = listing::assumptions(&document, &scenario);
     if format == ListFormat::Json {
         let mut json = report::fixes_json_with(&fixes, &assumptions);
         report::add_warning(&mut json, fixes.warning(&document).as_ref());
@@ -37,7 +45,7 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         let mut out = Styled::default();
         let lead = if format == ListFormat::Summary { fixes.headline() } else { fixes.findings() };
         out.push(&format!("{}\n{}", paragraph(&scenario.title), paragraph(&lead)));
-        if !fixes.fixes.is_empty() {
+        if !table.rows.is_empty() {
             grid::push(&mut out, &table, &fixes);
         }
         let mut text = if format == ListFormat::Summary {
@@ -85,20 +93,37 @@ fn changed_lines(document: &Document, fix: &Fix) -> String {
     out
 }
 
-/// Returns the options of each row.
+/// Returns a few lines for each row.
 fn summary(table: &FixTable, fixes: &Fixes) -> String {
     if fixes.fixes.is_empty() {
-        let last = "--all shows what was tried.".to_owned();
-        return fixes.caveats().into_iter().chain([last]).map(|line| paragraph(&line)).collect();
+        return "\n--all shows what was tried.\n".to_owned();
     }
     if table.rows.len() == 1 {
         return "\n--all shows the changes that depend on lucky timing.\n".to_owned();
     }
     let mut out = String::from("\n");
     for (place, index) in table.rows.iter().filter_map(|row| row.fix).enumerate() {
-        let _ = writeln!(out, "{}. {}", place + 1, options(&fixes.fixes[index]));
+        out += &row_lines(&format!("{}. ", place + 1), fixes, &fixes.fixes[index]);
     }
     out + "\nThe options are for `fencepost run`. --all shows the details of each remedy.\n"
+}
+
+/// Returns the options of a fix, and as much about its risks and its price as fits into the lines of a row.
+fn row_lines(number: &str, fixes: &Fixes, fix: &Fix) -> String {
+    let width = terminal_columns().unwrap_or(USUAL_COLUMNS).max(1);
+    let height = |text: &str| text.lines().map(|line| line.chars().count().div_ceil(width)).sum::<usize>();
+    let mut out = format!("{number}{}\n", options(fix));
+    if height(&out) > ROW_LINES {
+        out = format!("{number}--all has its options.\n");
+    }
+    let RemedyLines { risks, price, .. } = fixes.lines_of(fix);
+    for text in [risks, price].iter().filter(|text| !text.is_empty()) {
+        let lines = Wrap::to(width).item("   ", text);
+        if height(&out) + height(&lines) <= ROW_LINES {
+            out += &lines;
+        }
+    }
+    out
 }
 
 /// Returns the lines that say how to make a change: in a real system, and in the scenario.
@@ -152,9 +177,6 @@ fn details(document: &Document, table: &FixTable, fixes: &Fixes) -> String {
         out += &paragraph(&format!(
             "Takeover after a crash without a change: {takeover}. Renewals per hour: {renewals}."
         ));
-    }
-    if fixes.fixes.is_empty() {
-        out.extend(fixes.caveats().iter().map(|sentence| paragraph(sentence)));
     }
     out += &paragraph(&format!("{} Runs: {}.", fixes.coverage(), count(fixes.runs)));
     out + &paragraph(&fixes.evidence.text())

@@ -28,7 +28,7 @@ fn colours_mark_the_verdict_and_the_level_and_change_nothing_else() {
     for (line, marked) in [
         ("run none", RED.to_owned()),
         ("search none --budget 2", RED.to_owned()),
-        ("compare none --locks none", format!("{RED}DAMAGED")),
+        ("compare none --locks none", format!("{RED}✗")),
         ("lint redis", format!("{RED}error:")),
         ("lint redis", format!("{YELLOW}warning:")),
     ] {

@@ -124,9 +124,13 @@ fn the_summary_has_the_table_within_80_columns_and_the_options_of_each_row() {
         }
         for (number, row) in rows.iter().enumerate().skip(1) {
             let set = report["fixes"][row["fix"].as_u64().unwrap() as usize]["set"].as_object().unwrap();
-            let options =
-                summary.lines().find(|line| line.starts_with(&format!("{number}. --set "))).unwrap();
-            assert!(set.keys().all(|path| options.contains(path.as_str())), "{summary}");
+            let mut lines = summary.lines().skip_while(|line| !line.starts_with(&format!("{number}. --")));
+            let options = lines.next().unwrap();
+            let is_too_long =
+                set.iter().map(|(path, value)| path.len() + value.to_string().len()).sum::<usize>() > 200;
+            assert!(is_too_long || set.keys().all(|path| options.contains(path.as_str())), "{summary}");
+            let further = lines.take_while(|line| line.starts_with("   ")).count();
+            assert!(options.len().div_ceil(80) + further <= 3, "{summary}");
         }
     }
     let table = good(&["fix", "leader-election-lost"]);
