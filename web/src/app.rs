@@ -8,7 +8,6 @@ use crate::panels::chapter_bar::ChapterBar;
 use crate::panels::compare::Compared;
 use crate::panels::faults::{Palette, RemoveInToolbar, SelectedFault};
 use crate::panels::fence::FenceSwitch;
-use crate::panels::fixes::CellRun;
 use crate::panels::header::Header;
 use crate::panels::lesson::LessonPanel;
 use crate::panels::new_scenario::NewDialog;
@@ -18,15 +17,17 @@ use crate::panels::program::ProgramButton;
 use crate::panels::rejection::Rejection;
 use crate::panels::saving::SaveFailure;
 use crate::panels::side_panel::SidePanel;
+use crate::panels::table::CellRun;
 use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
 use crate::panels::verdict::{Verdict, VerdictButtons};
-use crate::state::break_it::Breaker;
+use crate::state::cell::Selection;
 use crate::state::chapters::{self, Chapters};
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::importer::Importer;
 use crate::state::lesson::{Lesson, Playground};
+use crate::state::locks::Locks;
 use crate::state::outcomes::Outcomes;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
@@ -101,13 +102,13 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let chapters = Chapters::new(session, playback, lesson, playground);
     provide_context(chapters);
     // In the chapters and the playground, the user looks for damage.
-    let is_search_wanted = Memo::new(move |_| {
-        let is_shown = !chapters.is_guiding.get() || tabs.tab.get() == Tab::OtherFaults;
-        is_shown && !playground.is_open.get() && !is_search_off()
-    });
+    let is_search_wanted =
+        Memo::new(move |_| !chapters.is_guiding.get() && !playground.is_open.get() && !is_search_off());
     provide_context(Conclusion::on_demand(session, is_search_wanted));
-    provide_context(FixFinder::new(session));
-    provide_context(Breaker::new(session));
+    let selection = Selection::new(session);
+    provide_context(selection);
+    provide_context(FixFinder::new(session, selection));
+    provide_context(Locks::new(session));
     provide_context(Tuner::new(session, tabs.goal, Session::demonstrate));
     provide_context(Importer::new(session, tabs));
     Room { probe, height }
@@ -142,23 +143,29 @@ fn Page(room: Room) -> impl IntoView {
     let has_dragged = Memo::new(move |before| before == Some(&true) || session.is_held());
     let invites_drag = move || !has_dragged.get() && is_guided.get() && place.get() == Some(0);
     let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
-    let finder = FixFinder::from_context();
+    let (finder, selection) = (FixFinder::from_context(), Selection::from_context());
+    let show_cell = Callback::new(move |cell| {
+        tabs.show(Tab::Safety);
+        finder.select_when_finished(cell);
+    });
     let new = NewDialog::new();
     let dock = NodeRef::new();
     let dock_height = height_of(dock);
     view! {
+        <button id="skip-to-safety" type="button" class="visually-hidden" hidden=move || playground.is_open.get()
+            on:click=move |_| tabs.show(Tab::Safety)>"Skip to “Is it safe?”"</button>
         <Header new />
         <Rejection />
         <SaveFailure />
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
             class:playing=playback.is_running class:intro=playback.is_introduction class:invites-drag=invites_drag class:trying=move || session.is_trying_fault()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
-            class:showing-cell=move || finder.shown.read().is_some()
+            class:showing-cell=move || selection.shown.read().is_some()
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <Only when=move || is_guided.get()><ChapterBar /></Only>
             <GoalBar new />
             <LessonPanel />
-            <Verdict revise is_guided open_other_faults=move || tabs.show(Tab::OtherFaults)>
+            <Verdict revise is_guided show_cell open_other_faults=move || tabs.show(Tab::Safety)>
                 <VerdictButtons />
                 <AttackButtons />
                 <Only when=move || !playground.is_open.get() || playground.offers_fence()>

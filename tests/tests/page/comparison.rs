@@ -52,6 +52,7 @@ async fn a_comparison_survives_apply_undo_and_its_link(page: &Page) {
     page.element(OTHER).await;
     page.click(crate::fixes::FIRST_REMEDY).await;
     page.click(crate::fixes::APPLY).await;
+    page.open_tab("why").await;
     shows(page, [&fixed, &original]).await;
     page.element(".compared-verdict.bad").await;
     page.click("#undo").await;

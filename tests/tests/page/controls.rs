@@ -55,12 +55,9 @@ impl Page {
         self.element("#events .scroller").await;
         let seen = look().await;
         if self.attrs(&format!("#tab-{before}"), "id").await.is_empty() {
-            // The button for Fixes would search again.
-            if before != "fixes" {
-                press(&format!("{} summary", menu_of(&before))).await;
-                press(&format!("#open-{before}")).await;
-                self.element(&format!("#{before}")).await;
-            }
+            press(&format!("{} summary", menu_of(&before))).await;
+            press(&format!("#open-{before}")).await;
+            self.element(&format!("#{before}")).await;
         } else {
             press(&format!("#tab-{before}")).await;
         }

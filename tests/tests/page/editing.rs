@@ -6,7 +6,6 @@ use document::{Document, Dur};
 use fantoccini::key::Key;
 use fencepost_tests::case;
 use kernel::Span;
-use scenario::why::otherwise;
 use scenario::{Run, simulate};
 
 use crate::driver::{journey, workspace};
@@ -38,7 +37,7 @@ journey! {
     settings_and_faults_are_edited:
     another_lock_service_and_store_are_chosen_from_lists,
     faults_are_added_doubled_and_taken_out,
-    why_leads_to_the_timeline_and_to_alternatives,
+    why_leads_to_the_timeline,
     a_risky_setting_is_fixed,
     tune_changes_durations,
     the_code_has_the_document_s_numbers,
@@ -188,9 +187,8 @@ async fn the_document_is_edited_as_text_and_survives_a_reload(page: &Page) {
     page.shows_run_of("billing", None, &[]).await;
 }
 
-/// The Why tab shows a chain of events, and the alternatives of a native run. A click applies an
-/// alternative.
-async fn why_leads_to_the_timeline_and_to_alternatives(page: &Page) {
+/// The Why tab shows a chain of events, and a click moves the playhead to one of them.
+async fn why_leads_to_the_timeline(page: &Page) {
     page.open_full_verdict().await;
     let full = explore::examined(&fencepost_tests::played("billing", None, &[])).because;
     page.wait_for("the causes", &true, async || page.text("#full-verdict").await.contains(&full)).await;
@@ -202,41 +200,20 @@ async fn why_leads_to_the_timeline_and_to_alternatives(page: &Page) {
     page.click("#why .chain li:nth-child(4) button").await;
     page.wait_for("the playhead", &"4000".to_owned(), async || page.attr("#playhead", "aria-valuenow").await)
         .await;
-
-    let document = billing();
-    let mut expected = otherwise(&document, &simulate(&document.scenario().unwrap()));
-    expected.retain(|other| other.differs.as_ref().is_none_or(|numbers| !numbers.is_empty()));
-    let heads: Vec<String> = expected.iter().map(|other| document::text::capitalised(&other.what)).collect();
-    page.click("#open-fixes").await;
-    page.wait_for("the alternatives", &heads, async || page.texts("#fixes li b").await).await;
-    let off = heads.iter().position(|what| what == "With billing's fence off").unwrap();
-    page.click(&format!("#fixes li:nth-child({}) button", off + 1)).await;
-    page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
-    page.click("#undo").await;
-    page.shows_run_of("billing", None, &[]).await;
 }
 
-/// The list of fixes has the risky settings, and a button fixes each.
+/// The risky settings stand below the table, one for each rule, and a button fixes each.
 async fn a_risky_setting_is_fixed(page: &Page) {
-    page.open_tab("setup").await;
-    page.click("#open-fixes").await;
-    page.shown(
-        "no risks",
-        "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
-    )
-    .await;
+    const NO_RISKS: &str =
+        "return document.querySelector('#remedies') !== null && document.querySelector('.risk') === null";
+    page.open_tab("fixes").await;
+    page.shown("no risks", NO_RISKS).await;
     page.click("#fence-switch").await;
     page.shown("a risk", "return document.querySelectorAll('.risk').length === 1").await;
     page.screenshot("risks").await;
-    page.click("#fixes li:has(.risk) button").await;
-    page.shown("only what was applied", "return document.querySelector('#fixes li') === null").await;
-    page.open_tab("setup").await;
-    page.click("#open-fixes").await;
-    page.shown(
-        "no risks",
-        "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
-    )
-    .await;
+    page.click(".risk button").await;
+    page.shown("no risks", NO_RISKS).await;
+    page.open_tab("why").await;
     page.shows_run_of("billing", None, &[]).await;
 }
 

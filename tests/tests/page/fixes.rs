@@ -1,4 +1,4 @@
-//! The tab Fixes: a table of remedies against faults, whose cells show their runs. A remedy is applied as one undo step.
+//! The tab "Is it safe?": a table of remedies against faults, whose cells show their runs. A remedy is applied as one undo step.
 
 use fantoccini::key::Key;
 
@@ -13,7 +13,15 @@ pub(crate) const FIRST_REMEDY: &str = "#remedy-1";
 pub(crate) const APPLY: &str = "#remedies .chip.main";
 
 async fn search_ends(page: &Page) {
-    page.shown("the end", "return document.querySelector('#remedies[aria-busy=false]') !== null").await;
+    page.shown(
+        "the end",
+        "return document.querySelector('#remedies[aria-busy=false]:not(:has(.old))') !== null",
+    )
+    .await;
+}
+
+async fn marks(page: &Page, row: usize) -> Vec<String> {
+    page.attrs(&format!("#remedies tr:has(#remedy-{row}) td button"), "data-mark").await
 }
 
 #[test]
@@ -33,19 +41,20 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
         let below = "return document.querySelector('#remedies').getBoundingClientRect().bottom
             - document.querySelector('#fixes').getBoundingClientRect().bottom";
         assert!(page.number(below).await <= 0.0);
-        let fence = page.attrs("#remedies tr:has(#remedy-3) td button", "data-result").await;
-        assert_eq!(fence, ["holds", "holds", "holds", "fails", "holds", "fails", "holds", "fails"]);
+        let (none, damage) = ("none-found", "damage");
+        assert_eq!(marks(&page, 3).await, [none, "granted-twice", none, damage, none, damage, none, damage]);
         assert_eq!(findings(&page).await, [""; 0]);
         page.screenshot("look-fixes").await;
 
         let state = "return [location.hash, JSON.stringify(localStorage)]";
         let before = page.strings(state, vec![]).await;
-        page.click("#remedy-3-1").await;
+        page.click("#remedy-3-delayed-write").await;
         page.element("#cell-verdict.good").await;
-        for key in [Key::Right, Key::Right, Key::Enter] {
+        assert!(page.text("#cell-basis").await.starts_with("Covered: "));
+        for key in [Key::Right, Key::Enter] {
             page.press_key(key).await;
         }
-        page.element("#remedy-3-3[aria-current]").await;
+        page.element("#remedy-3-partition[aria-current]").await;
         page.element("#cell-verdict.bad").await;
         page.seen("#cell-run .stage").await;
         assert_eq!(page.texts(APPLY).await.len(), 1);
@@ -59,12 +68,12 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
         // The window of WebKitGTK cannot be as narrow as a phone.
         page.resize(if page.browser == Browser::WebKit { 560 } else { 390 }, 800).await;
         wait_two_frames(&page).await;
-        page.click("#remedy-3-3").await;
+        page.click("#remedy-3-partition").await;
         page.element("#cell-verdict.bad").await;
         let overflow = "return document.scrollingElement.scrollWidth - document.scrollingElement.clientWidth";
         assert_eq!(page.number(overflow).await, 0.0);
         page.click("#cell-back").await;
-        page.shown("the cell", "return document.activeElement.id === 'remedy-3-3'").await;
+        page.shown("the cell", "return document.activeElement.id === 'remedy-3-partition'").await;
 
         // This opens the list of events in place of the table.
         page.resize(1440, 820).await;
@@ -79,11 +88,54 @@ fn the_first_remedy_is_safe_for_every_start_time() {
         page.click("#find-fixes").await;
         page.click(FIRST_REMEDY).await;
         page.click(APPLY).await;
-        page.shown("no table", "return document.querySelector('#remedies') === null").await;
+        page.open_tab("why").await;
         page.select("a-pause").await;
         let is_safe = "return document.querySelector('#outcomes-text').textContent.match(/^(?!.*twice).*no damage/) !== null";
         page.shown("a band without damage", is_safe).await;
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
+    });
+}
+
+#[test]
+fn the_table_follows_apply_and_undo_and_keeps_the_focus() {
+    on_link("fix-follows", "#v=1&story=redis&tab=break", async |page| {
+        search_ends(&page).await;
+        let before = marks(&page, 0).await;
+        assert_eq!(page.attr("#remedy-0-pause", "data-mark").await, "damage");
+        let watch = "new MutationObserver(() => window.hadOld ||= document.querySelector('#remedy-0-pause.old') !== null)
+            .observe(document.querySelector('#fixes'), { attributes: true, subtree: true })";
+        page.run(watch, vec![]).await;
+        page.click(FIRST_REMEDY).await;
+        page.keys(APPLY, &Key::Enter).await;
+        page.element("#remedy-0-pause:not(.old)[data-mark='none-found']").await;
+        page.element("#remedy-0:focus").await;
+        assert_eq!(page.run("return window.hadOld", vec![]).await, true);
+        page.click("#undo").await;
+        page.wait_for("the first table", &before, async || marks(&page, 0).await).await;
+        search_ends(&page).await;
+    });
+}
+
+#[test]
+fn the_tab_is_among_the_first_stops_of_the_tab_key() {
+    on_link("fix-keys", "#v=1&story=double-charge", async |page| {
+        for key in [Key::Tab, Key::Tab, Key::Enter] {
+            page.press_key(key).await;
+        }
+        page.element("#fixes:focus #remedy-0").await;
+    });
+}
+
+#[test]
+fn two_faults_are_tried_without_an_edit_and_name_a_line_of_the_program() {
+    on_link("two-faults", &format!("{UNFENCED_BILLING}&tab=fixes"), async |page| {
+        page.click("#two-faults").await;
+        page.element("#cell-verdict.bad").await;
+        let said = page.text("#cell-said").await;
+        assert!(said.contains("Pause ") && said.contains("(line "), "{said}");
+        page.screenshot("look-two-faults").await;
+        page.click("#cell-back").await;
+        page.cannot_undo().await;
     });
 }

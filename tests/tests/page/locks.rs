@@ -10,8 +10,8 @@ use crate::page::Page;
 use crate::plain_words::{has_few_words, has_no_keys};
 
 const ACTION: &str = "#locks-action";
-/// The pause of the first lock.
-const FIRST: &str = "#locks tbody tr:first-child td:first-of-type";
+/// The pause of the first lock below the user's own.
+const FIRST: &str = "#lock-1-pause";
 
 fn table(fence: Option<bool>) -> LockTable {
     LockTable::new(&case("billing", None).document, LockTable::ROWS, fence).unwrap()
@@ -24,8 +24,8 @@ fn first_cell(fence: Option<bool>) -> Cell {
 }
 
 async fn shows_first(page: &Page, cell: &Cell) {
-    let words = async || page.text(FIRST).await.split_whitespace().collect::<Vec<_>>().join(" ");
-    page.wait_for("the first cell", &format!("{} {}", cell.data_text(), cell.idle_text()), words).await;
+    page.element(&format!("{FIRST}[data-mark='{}']", cell.mark().name())).await;
+    assert_eq!(page.text(&format!("{FIRST} span")).await, cell.idle_text());
 }
 
 #[test]
@@ -40,17 +40,17 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
             page.click(ACTION).await;
             page.wait_for("the button", &then.to_owned(), async || page.text(ACTION).await).await;
         }
-        for (row, data) in cells.chunks(LockFault::COLUMNS.len()).enumerate() {
-            let data: Vec<_> = data.iter().flatten().map(|cell| cell.data_text().to_owned()).collect();
-            let css = format!("#locks tbody tr:nth-child({}) button:first-child b", row + 1);
-            page.wait_for(&css, &data, async || page.texts(&css).await).await;
+        for (place, (_, row)) in table.report(&cells).shown_rows().enumerate() {
+            let marks: Vec<_> = row.iter().flatten().map(|cell| cell.mark().name().to_owned()).collect();
+            let css = format!("#locks tr:has(#lock-{place}) [data-mark]");
+            page.wait_for(&css, &marks, async || page.attrs(&css, "data-mark").await).await;
         }
         page.shown("the headline", "return document.querySelector('#locks-conclusion').textContent !== ''")
             .await;
         has_few_words(&page, "#locks", "thead, tbody").await;
         has_no_keys(&page, "#locks").await;
         assert_eq!(page.text("#locks-conditions").await, table.report(&cells).conditions());
-        assert!(page.text("#locks tbody").await.contains("asynchronous standby"));
+        assert!(page.text("#lock-table").await.matches("asynchronous").count() == 1);
         page.click(ACTION).await;
         let taken = async || page.run("return window.taken", vec![]).await;
         page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;
@@ -75,13 +75,14 @@ fn on_a_phone_a_cell_follows_the_fence_and_opens_its_run() {
         let fits = "const dialog = document.querySelector('#locks'); return dialog.scrollWidth <= dialog.clientWidth";
         page.shown("a table that fits", fits).await;
 
-        page.click(&format!("{FIRST} button")).await;
-        page.says(&simulate(&unfenced.run.scenario().unwrap()).focus.summary).await;
-        assert!(page.text(".takeaway").await.ends_with(&unfenced.text()));
-        page.click("#locks-open").await;
-        page.element(&format!("{FIRST}[aria-current] button:focus")).await;
+        page.click(FIRST).await;
+        let summary = simulate(&unfenced.run.scenario().unwrap()).focus.summary;
+        page.wait_for("the run", &summary, async || page.text("#cell-verdict h2").await).await;
+        assert!(page.text("#cell-said").await.contains(&unfenced.text()));
+        page.click("#cell-back").await;
+        page.element(&format!("#locks[open] {FIRST}:focus")).await;
         shows_first(&page, &unfenced).await;
-        page.click("#locks-back").await;
+        page.click("#locks-close").await;
         page.shows_run_of("billing", None, &[]).await;
     });
 }
@@ -89,7 +90,7 @@ fn on_a_phone_a_cell_follows_the_fence_and_opens_its_run() {
 #[test]
 fn a_link_opens_the_table() {
     on_link("locks-link", "#v=1&story=billing&tab=locks", async |page| {
-        page.element("#locks[open] td button").await;
+        page.element("#locks[open] [data-mark]").await;
         page.click("#locks-close").await;
         page.element("#locks:not([open]) [aria-busy='false']").await;
     });

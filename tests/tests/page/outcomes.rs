@@ -103,8 +103,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     assert!(starts_at(page).await > to, "with Alt nothing snaps");
 }
 
-/// A run without damage is no proof. The button opens a run that does damage,
-/// as one undo step. Nothing moves when the verdict changes.
+/// A run without damage is no proof. The button leads to a cell whose run does damage. Nothing moves when the verdict changes.
 async fn a_lucky_run_is_called_so(page: &Page) {
     page.select("a-pause").await;
     page.click("#fence-switch").await;
@@ -124,8 +123,11 @@ async fn a_lucky_run_is_called_so(page: &Page) {
         page.screenshot(&format!("luck-{}", size.0)).await;
     }
     page.click("#show-harm").await;
-    page.element("#verdict.bad").await;
-    page.click("#undo").await;
+    page.element("#cell-verdict.bad").await;
+    page.element("#remedy-0-pause[aria-current]").await;
+    page.click("#cell-back").await;
+    page.click("#fixes-search").await;
+    page.open_tab("why").await;
     says_luck(page).await;
 }
 
@@ -133,7 +135,7 @@ async fn the_colour_is_about_this_run_and_the_control_about_others(page: &Page) 
     page.select("a-pause").await;
     assert_eq!(page.attr("#verdict", "class").await, "verdict good");
     let control = page.seen("#other-faults").await;
-    page.element("#other-faults[data-state='over']").await;
+    page.element("#other-faults:not([data-state='open'])").await;
     page.click("#why-more").await;
     assert!(page.text("#full-verdict").await.contains("No stale write did damage in "));
     page.fill("[data-field='a-pause.for']", "1s").await;
@@ -141,20 +143,19 @@ async fn the_colour_is_about_this_run_and_the_control_about_others(page: &Page) 
     assert_eq!(page.attr("#verdict", "class").await, "verdict plain");
 
     page.click("#fence-switch").await;
+    page.shown(
+        "the pause",
+        "return document.querySelector('#open-other-faults').textContent.includes('pause')",
+    )
+    .await;
     says_luck(page).await;
     assert_eq!(page.attr("#verdict", "class").await, "verdict plain");
     let with_answer = page.seen("#other-faults").await;
     assert_eq!((with_answer.w, with_answer.h), (control.w, control.h));
     page.click("#open-other-faults").await;
-    page.element("#other-faults-said p").await;
+    page.element("#remedy-0-pause[data-mark='damage']").await;
     assert_eq!(findings(page).await, [""; 0]);
-    page.click("#show-harm").await;
-    page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
-    // Both the found run and the return from it get a view that fits.
-    page.element(".zoomed.idle").await;
-    page.click("#undo").await;
-    page.element("#verdict.plain").await;
-    page.element(".zoomed.idle").await;
+    page.open_tab("why").await;
 }
 
 async fn a_typed_duration_that_ends_too_early_offers_a_longer_one(page: &Page) {
@@ -174,30 +175,6 @@ async fn a_lease_shows_the_outcome_of_its_durations(page: &Page) {
     page.click("#fence-switch").await;
     page.keys(LEASE, &Key::Right.to_string()).await;
     describes_band(page, "lock.ttl=0s..60s").await;
-}
-
-/// The full search finds a fault that does damage and adds it to the timeline, as one undo step.
-#[test]
-fn a_harmful_fault_is_found() {
-    on_link("break", UNFENCED_BILLING, async |page| {
-        page.open_tab("break").await;
-        page.click("#break-it").await;
-        page.shown(
-            "the result",
-            "return document.querySelector('#break-said').textContent.includes('one fault is enough')",
-        )
-        .await;
-        page.element("#verdict.bad").await;
-        let said = page.text("#break-said").await;
-        assert!(said.starts_with("Pause ") && said.contains("(line "), "{said}");
-        page.screenshot("look-break-answer").await;
-        page.open_tab("setup").await;
-        let own = "return document.querySelector(\"[data-field='a-pause.enabled']\").checked";
-        assert_eq!(page.run(own, vec![]).await, false, "the scenario's own faults are disabled");
-        page.screenshot("look-break").await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[UNFENCED]).await;
-    });
 }
 
 async fn a_pause_that_is_too_short_gets_an_offer_that_does_damage(page: &Page) {

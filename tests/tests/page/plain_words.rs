@@ -47,10 +47,11 @@ async fn risks_and_history_have_no_keys(page: &Page) {
     page.open_tab("tries").await;
     assert!(page.text("#tries [aria-current] b").await.starts_with("Added a pause of "));
     has_no_keys(page, "#tries").await;
-    page.open_tab("setup").await;
-    page.click("#open-fixes").await;
+    page.open_tab("fixes").await;
     page.element("#fixes .risk").await;
+    page.element("#remedies").await;
     has_no_keys(page, "#fixes").await;
+    page.open_tab("why").await;
 }
 
 async fn an_import_has_no_keys(page: &Page) {

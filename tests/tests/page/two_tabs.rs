@@ -106,7 +106,8 @@ fn random_actions_leave_every_scenario_in_its_last_state() {
                 }
                 Action::Cell => {
                     page.click("#locks-open").await;
-                    page.click("#locks td button").await;
+                    page.click("#lock-1-pause[data-mark]").await;
+                    page.click("#cell-open").await;
                 }
                 Action::Back => {
                     page.client.back().await.unwrap();

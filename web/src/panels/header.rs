@@ -47,8 +47,7 @@ pub(crate) fn Header(new: NewDialog) -> impl IntoView {
                     <Reset />
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />
-                    <TabButton tab=Tab::OtherFaults />
-                    <Only when=move || place.get().is_some()><TabButton tab=Tab::Tune /></Only>
+                    <Only when=move || place.get().is_some()><TabButton tab=Tab::Safety /><TabButton tab=Tab::Tune /></Only>
                     <TabButton tab=Tab::Charts />
                     <TabButton tab=Tab::Legend />
                     <ThemeSwitch />

@@ -1,37 +1,42 @@
-//! The dialog "Which lock?": one table of locks against faults. A cell opens its run.
+//! The dialog "Which lock?": the table of locks against faults. It gives way while the run of a cell is shown.
 
-use document::Document;
-use explore::{Cell, LockFault, LockTable};
+use explore::LockTable;
 use leptos::prelude::*;
 
 use crate::browser::address;
 use crate::panels::export::copy;
+use crate::panels::table::MarkTable;
+use crate::state::cell::{Selection, TableKind};
 use crate::state::locks::{Filled, Locks};
 use crate::state::sentences::in_page_words;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
-use crate::ui::colours::tone_class;
 use crate::ui::dialog::{Dialog, DialogHandle};
-use crate::ui::focus::focus;
+use crate::ui::flow::Only;
 use crate::ui::scroll::reveal_opened;
+use crate::ui::shared::Shared;
 use crate::ui::signal::{SetIfChanged as _, effect};
 
 /// The header's button, and the dialog.
 #[component]
 pub(super) fn WhichLock() -> impl IntoView {
-    let (session, tabs) = (Session::from_context(), OpenTab::from_context());
-    let (locks, handle) = (Locks::new(session), DialogHandle::new());
+    let (tabs, selection) = (OpenTab::from_context(), Selection::from_context());
+    let (locks, handle) = (Locks::from_context(), DialogHandle::new());
     effect(move || {
         if tabs.shows_locks.get() {
-            untrack(|| locks.show());
-            handle.open();
-            // The reader goes on at the cell whose run is open.
-            request_animation_frame(|| {
-                focus(document().query_selector("#locks [aria-current] button").ok().flatten())
+            untrack(|| {
+                selection.clear();
+                locks.show();
             });
+            handle.open();
         } else {
             locks.cancel();
             handle.close();
+        }
+    });
+    effect(move || {
+        if selection.place().is_some_and(|place| place.table == TableKind::Locks) {
+            untrack(|| handle.close());
         }
     });
     Effect::watch(
@@ -39,13 +44,12 @@ pub(super) fn WhichLock() -> impl IntoView {
         move |is_shown, _, _| tabs.shows_locks.set_if_changed(*is_shown),
         false,
     );
-    let shows_cell = move || locks.open_cell().is_some();
     view! {
-        <button id="locks-open" class="chip" class:main=shows_cell type="button" aria-haspopup="dialog" on:click=move |_| tabs.shows_locks.set(true)>
-            <span class="long">{move || if shows_cell() { "Back to the table" } else { "Which lock?" }}</span>
-            <span class="short">{move || if shows_cell() { "Table" } else { "Locks" }}</span>
+        <button id="locks-open" class="chip" type="button" aria-haspopup="dialog" on:click=move |_| tabs.shows_locks.set(true)>
+            <span class="long">"Which lock?"</span>
+            <span class="short">"Locks"</span>
         </button>
-        <Dialog id="locks" title="Which lock should I use?" handle><Content locks handle /></Dialog>
+        <Dialog id="locks" title="Which lock should I use?" handle><Content locks /></Dialog>
     }
 }
 
@@ -55,10 +59,9 @@ fn text(locks: Locks, read: impl Fn(&Filled) -> String + Send + Sync + 'static) 
 }
 
 #[component]
-fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
+fn Content(locks: Locks) -> impl IntoView {
     let session = Session::from_context();
     let is_finished = move || locks.filled.read().as_ref().is_some_and(|filled| filled.pending.is_empty());
-    let title = move || locks.subject.read().as_ref().map(|(subject, _)| subject.scenario.title.clone());
     let progress = text(locks, |Filled { cells, pending, .. }| {
         format!("{} of {} cells", cells.len() - pending.len(), cells.len())
     });
@@ -68,7 +71,7 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     let details = move || texts.with(|(_, details)| in_page_words(details));
     let status = move || {
         let state = if is_finished() {
-            "Choose a cell to see its run."
+            "Finished."
         } else if locks.is_running() {
             "Simulating…"
         } else {
@@ -92,21 +95,9 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
         (_, true) => locks.cancel(),
         _ => locks.search(),
     };
-    let go_back = move |_| {
-        locks.go_back();
-        handle.close();
-    };
-    let row = move |row: usize| {
-        view! {
-            <tr>
-                <th scope="row">
-                    {text(locks, move |filled| filled.table.rows[row].title())}" "
-                    <small>{text(locks, move |filled| in_page_words(&filled.table.rows[row].caveat()))}</small>
-                </th>
-                {(0..LockFault::COLUMNS.len()).map(|column| view! { <TableCell locks handle place=row * LockFault::COLUMNS.len() + column /> }).collect_view()}
-            </tr>
-        }
-    };
+    let table = Memo::new(move |_| {
+        Shared::new(locks.filled.read().as_ref().map(|filled| filled.words.clone()).unwrap_or_default())
+    });
     let has_no_table = move || locks.filled.read().is_none();
     view! {
         <p id="locks-conclusion" hidden=has_no_table>{headline}</p>
@@ -124,72 +115,18 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
                 {move || if is_finished() { "Copy as Markdown" } else if locks.is_running() { "Cancel" } else { "Continue" }}
             </button>
         </div>
-        <p id="locks-program">{text(locks, |filled| filled.table.report(&[]).differences().unwrap_or_default())}</p>
-        <table hidden=has_no_table aria-busy=move || locks.is_running().to_string()>
-            <caption class="hint">"Each cell has its worst sampled run."</caption>
-            <thead><tr>
-                <th scope="col">"Lock"</th>
-                {LockFault::COLUMNS.iter().map(|fault| view! { <th scope="col">{fault.title()}</th> }).collect_view()}
-            </tr></thead>
-            <tbody>{(0..LockTable::ROWS.len()).map(row).collect_view()}</tbody>
-        </table>
-        <p id="locks-conditions" class="hint">{text(locks, |filled| in_page_words(&filled.table.report(&[]).conditions()))}</p>
-        <p hidden=move || locks.open_cell().is_none()>
-            <button id="locks-back" type="button" class="link" on:click=go_back>"Back to your scenario"</button>
-        </p>
+        <p id="locks-conditions">{text(locks, |filled| in_page_words(&filled.table.report(&[]).conditions()))}</p>
+        <Only when=move || !has_no_table()>
+            <MarkTable kind=TableKind::Locks table is_busy=Signal::derive(move || locks.is_running()) />
+        </Only>
         <details id="locks-more" class="more" hidden=has_no_table on:click=reveal_opened>
             <summary>"Details and setup"</summary>
             <p id="locks-details">{details}</p>
-            <p id="locks-setup">"Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}</p>
+            <p id="locks-setup">{text(locks, |filled| filled.table.setup.text())}</p>
             <p class="hint">{LockTable::LEGEND}</p>
             <ul class="hint">{move || notes.read().iter().map(|note| view! { <li>{in_page_words(note)}</li> }).collect_view()}</ul>
         </details>
     }
-}
-
-/// A cell. If another run has its longest idle time, that has a button of its own.
-#[component]
-fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView {
-    let state = Memo::new(move |_| {
-        let filled = locks.filled.read();
-        filled
-            .as_ref()
-            .filter(|filled| !filled.pending.contains(&place))
-            .map(|filled| filled.cells[place].clone())
-    });
-    let button = move |run: &Document, lines: [String; 2], title: String| {
-        let (run, said, [data, idle]) = (run.clone(), title.clone(), lines);
-        let open = move |_| {
-            locks.open_run(place, run.clone(), &said);
-            handle.close();
-        };
-        view! { <button type="button" class="row-button" title=title on:click=open><b>{data}</b>" "<span>{idle}</span></button> }
-    };
-    let buttons = move |cell: Cell| {
-        let (data, idle) = (cell.data_text().to_owned(), cell.idle_text());
-        // The idle time is that of the column's own fault, so it would not describe the run with another one.
-        if let Some(fault) = cell.other_fault() {
-            return vec![button(&cell.run, [data, format!("if {fault}")], cell.text())];
-        }
-        match &cell.idle_run {
-            None => vec![button(&cell.run, [data, idle], cell.text())],
-            Some(run) => vec![
-                button(&cell.run, [data, String::new()], cell.text()),
-                button(
-                    run,
-                    [String::new(), idle.clone()],
-                    format!("This run has the longest time in which nobody works ({idle})."),
-                ),
-            ],
-        }
-    };
-    let tone = move || state.read().iter().flatten().next().map_or("", |cell| tone_class(cell.tone()));
-    let content = move || match state.get() {
-        Some(Some(cell)) => buttons(cell).into_any(),
-        Some(None) => "no result".into_any(),
-        None => view! { <span class="visually-hidden">"not finished"</span> }.into_any(),
-    };
-    view! { <td class=tone aria-current=move || (locks.open_cell() == Some(place)).then_some("true")>{content}</td> }
 }
 
 /// Returns the headline and the details of a finished table.

@@ -7,7 +7,6 @@ use leptos::prelude::*;
 
 use crate::panels::faults::FaultList;
 use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, words};
-use crate::panels::fixes::WhatIfButton;
 use crate::state::labels::owner_label;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::flow::{Only, Rows};
@@ -121,7 +120,6 @@ pub(super) fn Setup() -> impl IntoView {
     let apart = RwSignal::new(Vec::new());
     let all = Memo::new(move |_| sections(&session.document.read(), &apart.read()));
     view! {
-        <div class="panel-head"><WhatIfButton /></div>
         <FaultList />
         <h2>"Settings"</h2>
         <p class="hint">"Empty fields use the default. The tab Why has the workers' program and what their client does."</p>

@@ -8,14 +8,13 @@ use crate::charts::{Charts, Curves};
 use crate::panels::code::Code;
 use crate::panels::editor::Editor;
 use crate::panels::events::Events;
-use crate::panels::fixes::Fixes;
 use crate::panels::history::History;
 use crate::panels::how_often::HowOften;
 use crate::panels::import::ImportPanel;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
-use crate::panels::other_faults::OtherFaultsTab;
 use crate::panels::playground::RepairTab;
+use crate::panels::safety::Safety;
 use crate::panels::setup::Setup;
 use crate::panels::tune::Tune;
 use crate::panels::why::Why;
@@ -56,8 +55,7 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
         }
         Tab::Tune => ().into_any(),
         Tab::Setup => view! { <Setup /> }.into_any(),
-        Tab::Fixes => view! { <Fixes /> }.into_any(),
-        Tab::OtherFaults => view! { <OtherFaultsTab /> }.into_any(),
+        Tab::Safety => view! { <Safety /> }.into_any(),
         Tab::History => view! { <History /> }.into_any(),
         Tab::Charts => {
             session.needs_playhead();

@@ -68,6 +68,7 @@ impl Lines {
 #[component]
 pub(crate) fn Verdict(
     #[prop(into)] open_other_faults: Callback<()>,
+    #[prop(optional)] show_cell: Option<Callback<(String, String)>>,
     #[prop(optional)] revise: Option<Callback<Lines, Lines>>,
     #[prop(optional, into)] is_guided: Signal<bool>,
     #[prop(optional)] children: Option<Children>,
@@ -111,7 +112,7 @@ pub(crate) fn Verdict(
                 <p class="verdict-because"><WithTerms text=cause before=headline /></p>" "
                 <p class="verdict-outlook">{move || unbroken(&note.read())}</p>
             </div>
-            <OtherFaultsControl open=open_other_faults attr:hidden=move || is_guided.get() || !lines.read().asks_for_other_faults />
+            <OtherFaultsControl open=open_other_faults show=show_cell attr:hidden=move || is_guided.get() || !lines.read().asks_for_other_faults />
             <div class="verdict-buttons">
                 <button id=move || (!is_guided.get()).then_some("show-result") type="button" class="chip"
                     hidden=move || is_guided.get() || !playback.is_running.get() || session.hides_result()
@@ -149,7 +150,7 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     }
 }
 
-/// The button that searches for fixes. In a chapter, it is in the tab Why.
+/// The button that opens the table of remedies. In a chapter, it is in the tab Why.
 #[component]
 pub(super) fn FixButton() -> impl IntoView {
     let session = Session::from_context();
@@ -161,9 +162,5 @@ pub(super) fn FixButton() -> impl IntoView {
     let shows_result = move || !session.hides_result() && !playing.get() && !playground.is_open.get();
     let needs_fix = mirrored(move || finder.is_needed());
     let offers_fixes = move || shows_result() && needs_fix.get();
-    let find = move |_| {
-        finder.find();
-        tabs.show(Tab::Fixes);
-    };
-    view! { <button id="find-fixes" type="button" class="chip" hidden=move || !offers_fixes() on:click=find>"Fix this"</button> }
+    view! { <button id="find-fixes" type="button" class="chip" hidden=move || !offers_fixes() on:click=move |_| tabs.show(Tab::Safety)>"Fix this"</button> }
 }

@@ -6,7 +6,6 @@ use scenario::why::{self, Link};
 use scenario::{Event, Group, Run};
 
 use crate::panels::compare::CompareWith;
-use crate::panels::fixes::WhatIfButton;
 use crate::panels::program::Programs;
 use crate::panels::steps::Steps;
 use crate::panels::variants::Variants;
@@ -35,7 +34,7 @@ pub(super) fn Why() -> impl IntoView {
             " "<Only when=move || is_guiding.get()><FixButton /></Only>
             <Only when=move || is_open.get()>
                 <Chains />
-                <div class="panel-head"><WhatIfButton /><CompareWith /></div>
+                <div class="panel-head"><CompareWith /></div>
             </Only>
         </div>
     }

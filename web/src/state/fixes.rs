@@ -1,56 +1,61 @@
-//! The search for changes of the scenario that repair its run.
+//! The searches of the tab "Is it safe?": its table, and two faults at once.
 
-use document::{Document, ValueChange};
-use explore::FixCell;
+use document::Document;
 use leptos::prelude::*;
-use scenario::link::Link;
 use scenario::{Availability, Tone};
 
+use crate::state::cell::{Place, Selection, ShownCell, TableKind};
 use crate::state::compare::Compare;
-use crate::state::search::{OtherChange, Remedies, RemedyCell, Report, Task, UserSearch};
+use crate::state::search::{Cell, Report, Table, Task, UserSearch};
+use crate::state::sentences::in_page_words;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
-use crate::ui::signal::{SetIfChanged as _, effect};
-use crate::ui::timer::Debounce;
+use crate::ui::signal::effect;
 
-/// The search for fixes, its result, and the user's place in that table.
+/// Number of finished tables that are kept, so that undo needs no search.
+const KEPT: usize = 4;
+
+/// A value that holds for one revision of the document.
+type OfRevision<T> = (Shared<ValidDocument>, T);
+
 #[derive(Clone, Copy)]
 pub(crate) struct FixFinder {
     session: Session,
+    selection: Selection,
     pub(crate) search: UserSearch,
-    found: RwSignal<Option<(Shared<ValidDocument>, Shared<Remedies>)>>,
-    /// Index of the row whose details are open.
-    pub(crate) open_row: RwSignal<Option<usize>>,
-    /// The cell whose run takes the place of the document's.
-    pub(crate) shown: RwSignal<Option<ShownCell>>,
-}
-
-/// A cell of the table, and its run.
-#[derive(Clone, PartialEq)]
-pub(crate) struct ShownCell {
-    pub(crate) place: Place,
-    /// The names of its row and its column.
-    pub(crate) caption: String,
-    pub(crate) link: Shared<Link>,
-}
-
-/// Indices of a row and a column.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Place {
-    pub(crate) row: usize,
-    pub(crate) column: usize,
+    pub(crate) two_faults: UserSearch,
+    /// The latest report.
+    found: RwSignal<Option<OfRevision<Shared<Table>>>>,
+    /// The oldest first.
+    finished: StoredValue<Vec<OfRevision<Shared<Table>>>>,
+    /// Number of times that the budget for the open revision was extended; `None` until its search has begun.
+    extensions: StoredValue<Option<u32>>,
+    /// The names of a column and a mark. That cell of the first row is selected as soon as it is finished.
+    wanted: RwSignal<Option<(String, String)>>,
+    applied: RwSignal<Option<OfRevision<String>>>,
+    two_faults_said: RwSignal<Option<OfRevision<String>>>,
 }
 
 impl FixFinder {
-    pub(crate) fn new(session: Session) -> Self {
+    pub(crate) fn new(session: Session, selection: Selection) -> Self {
         let finder = Self {
             session,
+            selection,
             search: UserSearch::new(session),
+            two_faults: UserSearch::new(session),
             found: RwSignal::new(None),
-            open_row: RwSignal::new(None),
-            shown: RwSignal::new(None),
+            finished: StoredValue::new(Vec::new()),
+            extensions: StoredValue::new(None),
+            wanted: RwSignal::new(None),
+            applied: RwSignal::new(None),
+            two_faults_said: RwSignal::new(None),
         };
-        Effect::watch(move || session.document.track(), move |(), _, _| finder.go_back(), false);
+        let forget = move |(): &(), _: Option<&()>, _: Option<()>| {
+            finder.extensions.set_value(None);
+            finder.wanted.set(None);
+        };
+        Effect::watch(move || session.document.track(), forget, false);
+        effect(move || finder.select_wanted());
         finder
     }
 
@@ -66,79 +71,126 @@ impl FixFinder {
             || (run.assessment.availability == Availability::Lost && run.verdict.stale_rejected == 0)
     }
 
-    /// Searches for fixes.
-    pub(crate) fn find(self) {
-        let checked = self.session.document.get_untracked();
-        let task = Task::Fixes { document: checked.document.to_toml() };
-        self.forget();
-        self.search.run(task, move |report| {
-            let remedies = match report {
-                Report::Remedies(remedies) => *remedies,
-                Report::Failed(summary) => Remedies { summary, ..Remedies::default() },
-                _ => return,
+    /// Returns the table to show. While it is searched, it has the old cells of the same scenario.
+    pub(crate) fn table(self) -> Memo<Shared<Table>> {
+        let with_opening = Memo::new(move |before: Option<&(u32, Shared<Table>)>| {
+            let opening = self.session.openings.get();
+            let before = before.filter(|(of, _)| *of == opening).map(|(_, table)| table);
+            let table = match (self.current(self.found), before) {
+                (Some(found), Some(before)) => Shared::new(found.filled_from(before)),
+                (Some(found), None) => found,
+                (None, before) => Shared::new(before.map(|before| before.aged()).unwrap_or_default()),
             };
-            self.found.set(Some((checked.clone(), Shared::new(remedies))));
+            (opening, table)
+        });
+        Memo::new(move |_| with_opening.read().1.clone())
+    }
+
+    /// Gets the table of the open revision, unless its search has begun already.
+    pub(crate) fn follow(self) {
+        if self.extensions.get_value().is_some() {
+            return;
+        }
+        let open = self.session.document.get_untracked();
+        let kept = self.finished.read_value().iter().rfind(|(of, _)| of.document == open.document).cloned();
+        match kept {
+            Some((_, table)) => self.found.set(Some((open, table))),
+            None => self.find(),
+        }
+    }
+
+    /// Searches the table from the start.
+    pub(crate) fn find(self) {
+        let open = self.session.document.get_untracked();
+        let extensions = *self.extensions.write_value().get_or_insert(0);
+        self.found.set(None);
+        self.search.run(Task::Fixes { document: open.document.to_toml(), extensions }, move |report| {
+            let table = Shared::new(match report {
+                Report::Table(table) => *table,
+                Report::Failed(lead) => Table { lead, is_finished: true, ..Table::default() },
+                _ => return,
+            });
+            if table.is_finished {
+                let mut finished = self.finished.write_value();
+                if finished.len() == KEPT {
+                    finished.remove(0);
+                }
+                finished.push((open.clone(), table.clone()));
+            }
+            self.found.set(Some((open.clone(), table)));
         });
     }
 
-    pub(crate) fn forget(self) {
-        self.search.cancel();
-        self.found.set(None);
-        self.open_row.set(None);
-        self.go_back();
+    /// Searches again with a larger budget.
+    pub(crate) fn search_longer(self) {
+        *self.extensions.write_value().get_or_insert(0) += 1;
+        self.find();
     }
 
-    /// Shows the run of a cell, and opens its row. The document stays as it is.
-    pub(crate) fn show(self, place: Place) {
-        let Some(found) = untrack(|| self.found()) else { return };
-        let row = &found.rows[place.row];
-        let Some(RemedyCell { edits: Some(edits), .. }) = &row.cells[place.column] else { return };
-        let changes: Vec<ValueChange> =
-            edits.iter().cloned().map(|(path, value)| ValueChange { path, value }).collect();
-        let Some(run) = FixCell::run(&self.session.document.read_untracked().document, &changes) else {
-            return;
-        };
-        let caption = format!("{} · {}", found.titles[place.column], row.label);
-        self.open_row.set_if_changed(Some(place.row));
-        self.shown.set(Some(ShownCell { place, caption, link: Shared::new(Link::to_whole(&run)) }));
+    /// Selects a cell of the first row as soon as it is finished.
+    pub(crate) fn select_when_finished(self, column_and_mark: (String, String)) {
+        self.wanted.set(Some(column_and_mark));
     }
 
-    /// Shows the document's own run again.
-    pub(crate) fn go_back(self) {
-        self.shown.set_if_changed(None);
+    /// The scenario's own fault can have another column than the wanted one, so another cell with the mark does too.
+    fn select_wanted(self) {
+        let Some((column, mark)) = self.wanted.get() else { return };
+        let Some(table) = self.current(self.found) else { return };
+        let Some(row) = table.rows.first() else { return };
+        let mut marked = row.cells.iter().filter(|cell| cell.mark == mark);
+        let mut cell = marked.clone().find(|cell| cell.column == column);
+        if cell.is_none() && !table.answer.is_empty() {
+            cell = marked.next();
+        }
+        let Some(cell) = cell.cloned() else { return };
+        let title =
+            table.columns.iter().find(|column| column.name == cell.column).map(|column| &column.title);
+        let caption = format!("{} · {}", title.cloned().unwrap_or_default(), row.label);
+        let place = Place { table: TableKind::Remedies, row: 0, column: Some(cell.column.clone()) };
+        self.wanted.set(None);
+        self.selection.shown.set(Some(ShownCell { place, caption, cell }));
+    }
+
+    /// Searches for up to two faults that do damage together, and shows their run.
+    pub(crate) fn find_two_faults(self) {
+        let open = self.session.document.get_untracked();
+        self.two_faults_said.set(None);
+        self.two_faults.run(Task::TwoFaults { document: open.document.to_toml() }, move |report| {
+            let (result, run) = match report {
+                Report::TwoFaults { text, run } => (in_page_words(&text), run),
+                Report::Failed(text) => (text, None),
+                _ => return,
+            };
+            self.two_faults_said.set(Some((open.clone(), result.clone())));
+            if run.is_some() {
+                let place = Place { table: TableKind::Remedies, row: 0, column: None };
+                let (caption, cell) =
+                    ("Two faults at once".to_owned(), Cell { result, run, ..Cell::default() });
+                self.selection.shown.set(Some(ShownCell { place, caption, cell }));
+            }
+        });
+    }
+
+    /// Returns the progress of that search, or its result for the open revision.
+    pub(crate) fn two_faults_status(self) -> Option<String> {
+        self.two_faults.progress.get().or_else(|| self.current(self.two_faults_said))
     }
 
     /// Replaces the document by a changed one. `result` says what that has done, until the next edit.
     pub(crate) fn apply(self, name: &str, changed: &str, result: &str, compare: Compare) {
         let Ok(fixed) = Document::parse(changed) else { return };
         let original = self.session.document.get_untracked();
-        self.forget();
         self.session.commit_document(&fixed);
         compare.applied(name.to_owned(), &original.document);
-        let applied = Remedies { summary: format!("Applied: {name}. {result}"), ..Remedies::default() };
-        self.found.set(Some((self.session.document.get_untracked(), Shared::new(applied))));
+        self.applied.set(Some((self.session.document.get_untracked(), format!("Applied: {name}. {result}"))));
     }
 
-    /// Returns the remedies of the open document that are found so far.
-    pub(crate) fn found(self) -> Option<Shared<Remedies>> {
-        self.found.get().filter(|(of, _)| *of == self.session.document.get()).map(|(_, found)| found)
+    pub(crate) fn applied(self) -> Option<String> {
+        self.current(self.applied)
     }
-}
 
-/// Returns the changes that need no search for remedies; `None` while they are simulated.
-pub(crate) fn other_changes(session: Session) -> ReadSignal<Option<Vec<OtherChange>>> {
-    /// Time without a change of the document before they are simulated.
-    const QUIET_MS: u32 = 250;
-    let (rows, set_rows) = signal(None);
-    let (search, quiet) = (UserSearch::new(session), Debounce::new(QUIET_MS));
-    effect(move || {
-        let checked = session.document.get();
-        set_rows.set(None);
-        quiet.call(move || {
-            search.run(Task::OtherChanges { document: checked.document.to_toml() }, move |report| {
-                set_rows.set(Some(if let Report::OtherChanges(rows) = report { rows } else { Vec::new() }));
-            });
-        });
-    });
-    rows
+    fn current<T: Clone + Send + Sync + 'static>(self, value: RwSignal<Option<OfRevision<T>>>) -> Option<T> {
+        let open = self.session.document.get();
+        value.get().filter(|(of, _)| *of == open).map(|(_, value)| value)
+    }
 }

@@ -1,8 +1,8 @@
 //! State of the page: the document, its run, and the searches over other runs. No elements.
 
 pub(crate) mod bands;
-pub(crate) mod break_it;
 pub(crate) mod catalog;
+pub(crate) mod cell;
 pub(crate) mod changes;
 pub(crate) mod chapters;
 pub(crate) mod compare;
@@ -18,6 +18,7 @@ pub(crate) mod library;
 pub(crate) mod locks;
 pub(crate) mod outcomes;
 pub(crate) mod playback;
+pub(crate) mod risks;
 pub(crate) mod run_log;
 pub(crate) mod search;
 pub(crate) mod sentences;

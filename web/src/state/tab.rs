@@ -11,8 +11,7 @@ pub(crate) enum Tab {
     Events,
     Tune,
     Setup,
-    Fixes,
-    OtherFaults,
+    Safety,
     History,
     Charts,
     Code,
@@ -23,14 +22,13 @@ pub(crate) enum Tab {
 }
 
 /// Each tab with its id and its label. Links contain the ids, so they must not change.
-const TABS: [(Tab, &str, &str); 14] = [
+const TABS: [(Tab, &str, &str); 13] = [
     (Tab::Now, "now", "Now"),
     (Tab::Why, "why", "Why"),
     (Tab::Events, "events", "Events"),
     (Tab::Tune, "tune", "Tune"),
     (Tab::Setup, "setup", "Setup"),
-    (Tab::Fixes, "fixes", "Fixes"),
-    (Tab::OtherFaults, "break", "Other faults"),
+    (Tab::Safety, "fixes", "Is it safe?"),
     (Tab::History, "tries", "History"),
     (Tab::Charts, "charts", "Charts"),
     (Tab::Code, "code", "Code"),
@@ -43,7 +41,7 @@ const TABS: [(Tab, &str, &str); 14] = [
 impl Tab {
     /// The tabs that are always listed. A button opens each of the others.
     pub(crate) const LISTED: &[Self] =
-        &[Self::Why, Self::Now, Self::Events, Self::Tune, Self::Charts, Self::Setup];
+        &[Self::Why, Self::Safety, Self::Now, Self::Events, Self::Tune, Self::Setup];
     pub(crate) const LISTED_IN_CHAPTERS: &[Self] = &[Self::Why, Self::Now, Self::Events, Self::Setup];
     /// The same while the playground asks for a repair.
     pub(crate) const LISTED_AT_REPAIR: &[Self] =
@@ -62,6 +60,7 @@ impl Tab {
             "state" => Some(Self::Now),
             "steps" => Some(Self::Why),
             "curves" => Some(Self::Tune),
+            "break" => Some(Self::Safety),
             // The playground opens it at its goals.
             "repair" => None,
             _ => TABS.iter().find(|(_, id, _)| *id == name).map(|(tab, ..)| *tab),
@@ -162,6 +161,7 @@ mod tests {
         for (tab, id, _) in TABS.into_iter().filter(|(tab, ..)| *tab != Tab::Repair) {
             assert_eq!((tab.id(), Tab::named(id)), (id, Some(tab)));
         }
-        assert_eq!(["state", "curves", "x"].map(Tab::named), [Some(Tab::Now), Some(Tab::Tune), None]);
+        let aliases = ["state", "curves", "break", "x"].map(Tab::named);
+        assert_eq!(aliases, [Some(Tab::Now), Some(Tab::Tune), Some(Tab::Safety), None]);
     }
 }

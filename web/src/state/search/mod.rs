@@ -3,16 +3,16 @@
 
 mod bands;
 mod message;
-mod other_changes;
 mod page_searches;
 mod pool;
 mod remedies;
 mod running;
+mod table;
 mod task;
 mod tuning;
 mod worker;
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use explore::StripSearch;
@@ -25,9 +25,10 @@ use crate::ui::timer::now;
 pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
-pub(crate) use remedies::{CodeSample, Remedies, Remedy, RemedyCell};
+pub(crate) use remedies::{CodeSample, Remedy};
 pub(crate) use running::enable_page_searches;
-pub(crate) use task::{AssumptionRow, AttemptReport, OtherChange, OtherFaults, Report, Status, Task};
+pub(crate) use table::{Cell, Column, Row, Table};
+pub(crate) use task::{AssumptionRow, AttemptReport, OtherFaults, Report, Status, Task};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};
 
@@ -107,7 +108,7 @@ impl UserSearch {
             parts.borrow_mut().show(true);
             return;
         }
-        let left = Rc::new(Cell::new(open.len()));
+        let left = Rc::new(std::cell::Cell::new(open.len()));
         let submit_part = |part: StripSearch| {
             let (parts, left) = (Rc::clone(parts), Rc::clone(&left));
             submit(Task::part(&part), move |Status { report, .. }| {

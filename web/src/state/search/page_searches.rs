@@ -1,7 +1,6 @@
 //! The searches that only the page starts. A figure never calls [`begin`], and so does not contain them.
 
 use ::figure::{Drawing, Figure, Files, Options};
-use document::text::count;
 use document::{Document, Problems};
 use explore::{
     AttackRows, AttemptOutcome, CellSearch, CounterexampleSearch, LockFault, LockTable, PlaygroundGoal,
@@ -11,13 +10,12 @@ use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions};
 
 use super::bands::{BandQuestion, BandTask};
-use super::other_changes;
 use super::remedies::RemedySearch;
 use super::running::{Moment, Search};
 use super::task::{AssumptionRow, AttemptReport, Report, Task};
 
 /// Maximum number of simulations for a counterexample: some seconds.
-const COUNTEREXAMPLE_RUNS: u64 = 4_000;
+const COUNTEREXAMPLE_RUNS: u64 = 10_000;
 /// Maximum number of their steps, for scenarios with long runs.
 const COUNTEREXAMPLE_STEPS: u64 = explore::STEPS_MAX / 4;
 
@@ -31,22 +29,18 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         Task::Bands(BandTask { document, question: BandQuestion::Attacks { goal } }) => {
             Box::new(AttackRows::new(&parse(document)?, &PlaygroundGoal::ALL[*goal]).map_err(text)?)
         }
-        Task::Fixes { document } => Box::new(RemedySearch::new(parse(document)?).map_err(text)?),
-        Task::OtherChanges { document } => {
-            let document = parse(document)?;
-            let rows = other_changes::rows(&document, &document.scenario().map_err(text)?);
-            Box::new(Some(Report::OtherChanges(rows)))
+        Task::Fixes { document, extensions } => {
+            Box::new(RemedySearch::new(parse(document)?, *extensions).map_err(text)?)
         }
         Task::Assumptions { document } => {
             let document = parse(document)?;
             let all = assumptions(&document, &document.scenario().map_err(text)?);
             Box::new(Some(Report::Assumptions(all.into_iter().map(assumption_row).collect())))
         }
-        Task::Counterexample { document, faults } => {
-            let document = parse(document)?;
-            let search = CounterexampleSearch::with_faults_of_table(&document, *faults, COUNTEREXAMPLE_RUNS)
-                .map_err(text)?;
-            Box::new((search.with_budget(COUNTEREXAMPLE_STEPS), document))
+        Task::TwoFaults { document } => {
+            let search =
+                CounterexampleSearch::with_faults_of_table(&parse(document)?, 2, COUNTEREXAMPLE_RUNS);
+            Box::new(search.map_err(text)?.with_budget(COUNTEREXAMPLE_STEPS))
         }
         Task::Repair { document } => Box::new(RepairSearch::new(&parse(document)?).map_err(text)?),
         Task::UnneededCards { document, goal } => Box::new(
@@ -57,9 +51,9 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             (options.control, options.app) = (Some(control.clone()), app.clone());
             Box::new(Drawing::new(Figure::new(&Link::parse(link)?, &options)?, Drawing::FRAMES)?)
         }
-        Task::LockCell { document, fence, place } => {
+        Task::LockCell { document, fence, place, extensions } => {
             let table = LockTable::new(&parse(document)?, LockTable::ROWS, *fence).map_err(text)?;
-            Box::new(cell_search(&table, *place))
+            Box::new(cell_search(&table, *place).extended(*extensions))
         }
         _ => return Err("This search is unknown. This is a bug in Fencepost.".to_owned()),
     })
@@ -91,17 +85,17 @@ impl Search for CellSearch {
     }
 }
 
-impl Search for (CounterexampleSearch, Document) {
+impl Search for CounterexampleSearch {
     fn step(&mut self, _: f64) -> bool {
-        self.0.advance(1)
+        self.advance(1)
     }
 
     fn share_done(&self) -> f64 {
-        self.0.progress()
+        self.progress()
     }
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
-        (moment == Moment::End).then(|| counterexample(&self.1, &self.0.answer()))
+        (moment == Moment::End).then(|| two_faults(&self.answer()))
     }
 }
 
@@ -179,29 +173,12 @@ fn assumption_row(Assumption { sentence, otherwise, changes, .. }: Assumption) -
     }
 }
 
-fn counterexample(document: &Document, answer: &SearchAnswer) -> Report {
-    let (result, notes) = (&answer.result, answer.notes());
-    let Some(found) = &result.found else {
-        return Report::Counterexample { text: answer.sentence(), notes, document: None, fault: None };
+fn two_faults(answer: &SearchAnswer) -> Report {
+    let found = answer.result.found.as_ref();
+    let text = match found.map(|found| found.faults.len()) {
+        Some(1) if answer.has_flaw => "One fault is enough.".to_owned(),
+        Some(2) if answer.has_flaw => "It takes two faults.".to_owned(),
+        Some(_) | None => [vec![answer.sentence()], answer.notes()].concat().join(" "),
     };
-    let (runs, instruction) = (count(result.runs), answer.instruction.as_deref().unwrap_or_default());
-    let answer = if !answer.has_flaw || result.concurrent.is_some() {
-        format!("{} {instruction}", answer.sentence())
-    } else {
-        match found.faults.len() {
-            0 => answer.sentence(),
-            1 => format!("{instruction} Found after {runs} simulations: one fault is enough."),
-            faults => {
-                format!("{instruction} Found after {runs} simulations: it takes these {faults} faults.")
-            }
-        }
-    };
-    let is_longer = document.get("duration") != found.document.get("duration");
-    let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };
-    Report::Counterexample {
-        text: format!("{answer}{longer}"),
-        notes,
-        document: Some(found.document.to_toml()),
-        fault: found.faults.first().cloned(),
-    }
+    Report::TwoFaults { text, run: found.map(|found| found.document.to_toml()) }
 }

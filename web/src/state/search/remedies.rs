@@ -1,49 +1,16 @@
 //! The search for remedies, and its table in the words of the page.
 
+use document::text::capitalised;
 use document::{Document, Problems};
-use explore::{Fix, FixCell, FixSearch, FixTable, FixTableRow, Fixes, RemedyLines};
+use explore::{Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Mark, RemedyLines};
 use scenario::code::code_of_remedies;
 use scenario::listing::changed_lines;
 use serde::{Deserialize, Serialize};
 
 use super::running::{Moment, Search};
+use super::table::{Cell, Column, Row, Table};
 use super::task::Report;
 use crate::state::sentences::in_page_words;
-
-/// A [`FixTable`] in words.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Remedies {
-    /// The failure in words, unless the banner names it.
-    pub(crate) summary: String,
-    /// Headings of all columns, and the indices of those that tell something.
-    pub(crate) titles: Vec<String>,
-    pub(crate) shown: Vec<usize>,
-    pub(crate) rows: Vec<RemedyRow>,
-    pub(crate) legend: Vec<String>,
-    pub(crate) notes: String,
-}
-
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct RemedyRow {
-    pub(crate) label: String,
-    /// Heading of its purpose, if it is the first row with that.
-    pub(crate) heading: Option<String>,
-    /// `None` until a cell is finished.
-    pub(crate) cells: Vec<Option<RemedyCell>>,
-    /// `None` for the scenario as it is.
-    pub(crate) remedy: Option<Remedy>,
-}
-
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct RemedyCell {
-    /// The name and the mark of its [`CellResult`](explore::CellResult).
-    pub(crate) result: String,
-    pub(crate) mark: String,
-    pub(crate) is_new: bool,
-    pub(crate) text: String,
-    /// Edits of the open document that give its run, if it has one.
-    pub(crate) edits: Option<Vec<(String, String)>>,
-}
 
 /// The details of a row.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -80,8 +47,8 @@ pub(super) struct RemedySearch {
 }
 
 impl RemedySearch {
-    pub(super) fn new(document: Document) -> Result<Self, Problems> {
-        let search = FixSearch::of(&document)?;
+    pub(super) fn new(document: Document, extensions: u32) -> Result<Self, Problems> {
+        let search = FixSearch::of(&document)?.for_every_cell().extended(extensions);
         Ok(Self { search, document, reported: FixTable::default() })
     }
 }
@@ -96,60 +63,74 @@ impl Search for RemedySearch {
     }
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
-        let table = self.search.table();
+        let table = self.search.whole_table();
         let has_new_row = table.rows.len() > self.reported.rows.len();
         if !(has_new_row || moment == Moment::End || (moment == Moment::Due && table != self.reported)) {
             return None;
         }
-        let remedies = Remedies::of(&self.document, &table, &self.search.result());
+        let words = in_words(&self.document, &table, &self.search.result());
         self.reported = table;
-        Some(Report::Remedies(Box::new(remedies)))
+        Some(Report::Table(Box::new(words)))
     }
 }
 
-impl Remedies {
-    fn of(document: &Document, table: &FixTable, fixes: &Fixes) -> Self {
-        let mut purpose = None;
-        let row = |row: &FixTableRow| {
-            let is_first = std::mem::replace(&mut purpose, row.purpose) != row.purpose;
-            RemedyRow {
-                label: in_page_words(&table.label(row, fixes)),
-                heading: if is_first {
-                    row.purpose.map(|purpose| table.heading(purpose).to_owned())
-                } else {
-                    None
-                },
-                cells: row.cells.iter().map(|cell| Some(RemedyCell::of(cell.as_ref()?, fixes))).collect(),
-                remedy: row.fix.and_then(|index| Remedy::of(document, fixes, &fixes.fixes[index])),
-            }
+fn in_words(document: &Document, table: &FixTable, fixes: &Fixes) -> Table {
+    let shown = table.shown_columns();
+    // A column of faults keeps its cells when it is folded, because the page may still show it.
+    let has_cells = |column: &usize| {
+        shown.contains(column) || !matches!(table.columns[*column], FixColumn::ThisRun | FixColumn::OwnFault)
+    };
+    let cell = |row: &FixTableRow, column: usize| {
+        let changes = table.shown_cell(row, column)?.changes.as_ref();
+        let run = changes.and_then(|changes| FixCell::run(document, changes));
+        Some(Cell::new(table.columns[column].name(), &table.cell_text(row, column, fixes)?, run.as_ref()))
+    };
+    let mut purpose = None;
+    let row = |row: &FixTableRow| {
+        let is_first = std::mem::replace(&mut purpose, row.purpose) != row.purpose;
+        let heading = match row.purpose {
+            Some(purpose) if is_first => table.heading(purpose),
+            Some(_) | None => "",
         };
-        let rows = table.rows.iter().map(row).collect();
-        let (summary, notes) = if table.rows.is_empty() {
-            (fixes.findings(), fixes.caveats())
-        } else {
-            (table.lead(fixes), if table.is_filled() { table.notes(fixes) } else { Vec::new() })
-        };
-        Self {
-            summary: in_page_words(&summary),
-            titles: table.columns.iter().map(|column| table.title(*column)).collect(),
-            shown: if table.is_filled() { table.shown_columns() } else { (0..table.columns.len()).collect() },
-            rows,
-            legend: table.legend(),
-            notes: in_page_words(&notes.join(" ")),
+        Row {
+            heading: heading.to_owned(),
+            label: in_page_words(&table.label(row, fixes)),
+            caveat: String::new(),
+            cells: (0..table.columns.len())
+                .filter(has_cells)
+                .filter_map(|column| cell(row, column))
+                .collect(),
+            remedy: row.fix.and_then(|index| Remedy::of(document, fixes, &fixes.fixes[index])),
         }
+    };
+    let column = |column: &usize| {
+        let column = table.columns[*column];
+        Column { name: column.name().to_owned(), title: table.title(column) }
+    };
+    let mut notes = if fixes.is_over { table.remarks(fixes) } else { Vec::new() };
+    if fixes.is_over && table.rows.len() == 1 && !fixes.failures.is_empty() {
+        notes.insert(0, fixes.findings());
+    }
+    Table {
+        answer: answer(table),
+        lead: in_page_words([vec![table.lead(fixes)], table.conditions(fixes)].concat().join(" ").trim()),
+        columns: shown.iter().map(column).collect(),
+        rows: table.rows.iter().map(row).collect(),
+        legend: table.legend(),
+        notes: in_page_words(&notes.join(" ")),
+        is_finished: fixes.is_over,
     }
 }
 
-impl RemedyCell {
-    fn of(cell: &FixCell, fixes: &Fixes) -> Self {
-        let edit = |change: &document::ValueChange| (change.path.clone(), change.value.clone());
-        Self {
-            result: cell.result.name().to_owned(),
-            mark: cell.result.mark().to_owned(),
-            is_new: cell.is_new,
-            text: in_page_words(&cell.text(fixes)),
-            edits: cell.changes.as_ref().map(|changes| changes.iter().map(edit).collect()),
-        }
+/// Returns the greatest mark of the first row in words, once that is finished.
+fn answer(table: &FixTable) -> String {
+    let cells =
+        table.rows.first().and_then(|row| row.cells.iter().map(Option::as_ref).collect::<Option<Vec<_>>>());
+    match cells.into_iter().flatten().map(FixCell::mark).max() {
+        Some(Mark::Damage) => "Damage found".to_owned(),
+        Some(Mark::NoneFound) => "None found with one fault".to_owned(),
+        Some(mark) => capitalised(mark.text()),
+        None => String::new(),
     }
 }
 

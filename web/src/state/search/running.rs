@@ -111,9 +111,8 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         Task::Strip { .. }
         | Task::Bands(BandTask { question: BandQuestion::Attacks { .. }, .. })
         | Task::Fixes { .. }
-        | Task::OtherChanges { .. }
         | Task::Assumptions { .. }
-        | Task::Counterexample { .. }
+        | Task::TwoFaults { .. }
         | Task::Repair { .. }
         | Task::UnneededCards { .. }
         | Task::Figure { .. }
@@ -160,6 +159,7 @@ impl Search for OtherFaultStages {
             summary: search.summary(),
             details: search.details(),
             is_over: search.is_over(),
+            cell: search.cell().map(|(column, mark)| (column.name().to_owned(), mark.name().to_owned())),
             document: search.found().map(|found| found.document.to_toml()),
             fault: search.found().and_then(BreakingRun::fault).map(str::to_owned),
         };

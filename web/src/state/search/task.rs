@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::bands::{BandTask, SentBand};
 use super::message::json;
-use super::remedies::Remedies;
+use super::table::Table;
 use super::tuning::{Advice, CurvePoint, Goal, Sheet};
 
 /// A question. Documents are in TOML, and ranges such as `fault.gc.at=0s..20s`.
@@ -25,22 +25,18 @@ pub(crate) enum Task {
         #[serde(with = "json")]
         saved: Value,
     },
-    /// Changes that repair the run.
+    /// The table of remedies, with the budget of its cells [extended](explore::FixSearch::extended) this number of times.
     Fixes {
         document: String,
-    },
-    /// Changes for risky settings, and the scenario without each fault or protection.
-    OtherChanges {
-        document: String,
+        extensions: u32,
     },
     /// The assumptions of a good result.
     Assumptions {
         document: String,
     },
-    /// Up to this many faults that do damage.
-    Counterexample {
+    /// Up to two faults that do damage together.
+    TwoFaults {
         document: String,
-        faults: usize,
     },
     /// The judgement of an attempt to repair the playground.
     Repair {
@@ -75,6 +71,7 @@ pub(crate) enum Task {
         document: String,
         fence: Option<bool>,
         place: usize,
+        extensions: u32,
     },
 }
 
@@ -121,15 +118,12 @@ pub(crate) enum Report {
         bands: Vec<SentBand>,
         further_attack: Option<String>,
     },
-    Remedies(Box<Remedies>),
-    OtherChanges(Vec<OtherChange>),
+    Table(Box<Table>),
     Assumptions(Vec<AssumptionRow>),
-    /// The result in words. If faults were found: the document with them, and the id of the first.
-    Counterexample {
+    /// The result in words, and the document with the faults that were found.
+    TwoFaults {
         text: String,
-        notes: Vec<String>,
-        document: Option<String>,
-        fault: Option<String>,
+        run: Option<String>,
     },
     Attempt(AttemptReport),
     /// Their names; empty if there are none.
@@ -162,6 +156,8 @@ pub(crate) struct OtherFaults {
     pub(crate) summary: String,
     pub(crate) details: Vec<String>,
     pub(crate) is_over: bool,
+    /// The names of the column and the mark of the cell that the summary is about.
+    pub(crate) cell: Option<(String, String)>,
     /// The document of the run that was found, and the id of its fault.
     pub(crate) document: Option<String>,
     pub(crate) fault: Option<String>,
@@ -175,20 +171,6 @@ impl OtherFaults {
     pub(crate) fn not_checked() -> Self {
         Self::saying("Not checked")
     }
-}
-
-/// A change that needs no search for remedies.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct OtherChange {
-    /// Noun phrase.
-    pub(crate) name: String,
-    /// The headline of the changed run, and its numbers that differ.
-    pub(crate) effect: String,
-    pub(crate) numbers: String,
-    /// Finding of the linter that the change answers; may be empty.
-    pub(crate) risk: String,
-    /// The document with the change; empty for a risk without a fix.
-    pub(crate) document: String,
 }
 
 /// An [`Attempt`](explore::Attempt) in words.
