@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::candidates::{Candidate, Removal};
+use super::candidates::{Candidate, Cause, Removal};
 use super::comparison::Comparison;
 use super::outcome::Outcome;
 use super::trials::Trials;
@@ -44,6 +44,14 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
             removed.push(index);
         } else {
             open.push(index);
+        }
+    }
+
+    // The links are suspected if nothing else is. A fault that has turned out to be no cause no longer counts.
+    if candidates.iter().all(|candidate| !candidate.is_cause) {
+        for candidate in candidates.iter_mut().filter(|candidate| matches!(candidate.what, Cause::Network(_)))
+        {
+            candidate.is_cause = true;
         }
     }
 

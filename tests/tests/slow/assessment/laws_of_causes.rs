@@ -123,6 +123,15 @@ fn a_fault_that_prolongs_an_outage_moves_its_end_in_the_explanation() {
     }
 }
 
+/// The trace suggests the added clock jump as a cause, although the run is the same without it.
+#[test]
+fn a_suspected_fault_without_an_effect_does_not_excuse_lost_messages() {
+    let (_, document, added) = runs_of([270_104_000_247].into_iter()).next().unwrap();
+    let scenario = document.scenario().unwrap();
+    let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| causes(&short_run(run).unwrap()));
+    assert_eq!(with, plain);
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
