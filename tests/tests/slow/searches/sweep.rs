@@ -228,3 +228,11 @@ mod laws {
         assert!(wrong.is_empty() && witnesses > 0, "{wrong:#?}");
     }
 }
+
+/// The old primary must be back just before the waiting worker learns of the new one.
+#[test]
+fn damage_is_found_between_an_end_that_loses_a_grant_and_one_that_does_not() {
+    let renewing = document("failover", &[("worker.W1.renew.automatic", "true")]);
+    let found = cell(&renewing, ServerFailure).unwrap();
+    assert!(found.data == Data::Damaged && is_unsafe(&found.run));
+}

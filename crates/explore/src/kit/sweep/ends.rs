@@ -2,6 +2,7 @@
 //! ends that have different results.
 
 use kernel::{ProcessId, STEP_MICROS, Span};
+use scenario::Judged;
 use scenario::facts::{Facts, WriteKind};
 
 use super::moments::{Gap, Kind, Moment, gaps};
@@ -77,6 +78,8 @@ pub(super) enum Side {
     Fails,
     /// With the first write that is late or rejected.
     Passes(Option<LateWrite>),
+    /// The same, although the lock service has lost a grant.
+    LosesGrant(Option<LateWrite>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -87,17 +90,18 @@ pub(super) struct LateWrite {
 }
 
 impl Side {
-    pub(super) fn of(facts: &Facts, fails: bool) -> Self {
+    pub(super) fn of(run: &Judged, facts: &Facts, fails: bool) -> Self {
         if fails {
             return Self::Fails;
         }
         let mut of_workers = facts.writes.iter().filter(|write| write.kind != WriteKind::Requeue);
         let late = of_workers.find(|write| write.stale || write.unlocked || !write.accepted);
-        Self::Passes(late.map(|write| LateWrite {
+        let late = late.map(|write| LateWrite {
             store: write.store,
             is_claim: write.kind == WriteKind::Raise,
             is_accepted: write.accepted,
-        }))
+        });
+        if run.verdict.lost_acks > 0 { Self::LosesGrant(late) } else { Self::Passes(late) }
     }
 }
 

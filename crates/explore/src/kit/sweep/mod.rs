@@ -320,7 +320,7 @@ impl Sweep {
         let fails = self.sought.is_in(&hit, &facts, trial.topology());
         self.work = self.work.plus(Work::of_run(judged.steps));
         self.record.add(case.fault, &hit, &trial.steps_reached(), scenario);
-        let side = Side::of(&facts, fails);
+        let side = Side::of(&judged, &facts, fails);
         match (case.size, &mut self.ends) {
             (Some(size), Some((_, ends))) => ends.note(size, side),
             _ if self.sizes != Sizes::Longest && hit.fault.has_ends() => {

@@ -20,6 +20,7 @@ pub(crate) struct Start {
 impl Survey {
     /// Returns the starts of a fault, round by round. The widest gap comes first, because its run is the easiest to read.
     /// The starts just before a write follow, because no check can come after them, and then the others in order of time.
+    /// A store has nothing to do in the widest gap, so its faults begin with the writes.
     ///
     /// Round 0 has the first and the last gap between each two kinds of moment, and later rounds work inwards. A fault
     /// starts at the beginning of a gap, where it has the most time to take effect before the next moment. One round later,
@@ -45,7 +46,9 @@ impl Survey {
             let round = gap.round;
             let rounder = inputs.just_before(SimTime::ZERO + gap.until);
             let end = if is_whole(gap.until) || rounder <= gap.from { gap.until } else { rounder };
-            if gap.round == 0 && gap.next.iter().any(|kind| matches!(kind.what, Event::Send(_))) {
+            let precedes_write =
+                round == 0 && gap.next.iter().any(|kind| matches!(kind.what, Event::Send(_)));
+            if precedes_write {
                 before_writes.push(end);
             }
             match sends_message(entry.fault.form, &gap) {
@@ -60,6 +63,9 @@ impl Survey {
                     } else {
                         (beginning, end, 1)
                     };
+                    if entry.role == Role::Store && precedes_write {
+                        before_writes.push(first);
+                    }
                     all.push(Start { at: first, round });
                     if second != first {
                         all.push(Start { at: second, round: round + delay });
@@ -67,7 +73,7 @@ impl Survey {
                 }
             }
         }
-        let first = all.first().map(|start| start.at);
+        let first = if entry.role == Role::Store { None } else { all.first().map(|start| start.at) };
         kernel::order::by_key(&mut all, |start| {
             (start.round, Some(start.at) != first, !before_writes.contains(&start.at))
         });
