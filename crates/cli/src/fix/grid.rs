@@ -9,8 +9,8 @@ use crate::wrap::{USUAL_COLUMNS, Wrap};
 /// If the cells leave less room for the labels, those have lines of their own.
 const LABEL_MIN: usize = 22;
 
-/// Adds the table with its legend and its notes.
-pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
+/// Adds the table with its legend, and with those of its notes that the `lead` above it does not have.
+pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes, lead: &str) {
     let shown = table.shown_columns();
     let titles: Vec<String> = shown.iter().map(|column| table.title(table.columns[*column])).collect();
     let titles: Vec<(&str, &str)> =
@@ -29,10 +29,15 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
     let indent = (USUAL_COLUMNS + 1).saturating_sub(widths.iter().sum());
     let wrap = Wrap::to(if indent >= LABEL_MIN { indent - 2 } else { USUAL_COLUMNS });
 
-    let conditions = table.conditions(fixes);
-    if !conditions.is_empty() {
-        out.push(&Wrap::for_output(USUAL_COLUMNS).item("", &conditions.join(" ")));
-    }
+    let notes = |mut sentences: Vec<String>| {
+        sentences.retain(|sentence| !lead.contains(sentence));
+        if sentences.is_empty() {
+            String::new()
+        } else {
+            Wrap::for_output(USUAL_COLUMNS).item("", &sentences.join(" "))
+        }
+    };
+    out.push(&notes(table.conditions(fixes)));
     out.push("\n");
     let (above, below): (Vec<&str>, Vec<&str>) = titles.into_iter().unzip();
     for words in [above, below] {
@@ -62,7 +67,7 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes) {
         out.push(&format!("\n{rest}"));
     }
     out.push(&format!("\n{}", legend(&table.legend())));
-    out.push(&Wrap::for_output(USUAL_COLUMNS).item("", &table.remarks(fixes).join(" ")));
+    out.push(&notes(table.remarks(fixes)));
 }
 
 /// Returns the word of a mark without its sign, if it has one.

@@ -46,7 +46,7 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         let lead = if format == ListFormat::Summary { fixes.headline() } else { fixes.findings() };
         out.push(&format!("{}\n{}", paragraph(&scenario.title), paragraph(&lead)));
         if !table.rows.is_empty() {
-            grid::push(&mut out, &table, &fixes);
+            grid::push(&mut out, &table, &fixes, &lead);
         }
         let mut text = if format == ListFormat::Summary {
             summary(&table, &fixes)

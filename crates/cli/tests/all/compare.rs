@@ -13,7 +13,7 @@ fn the_output_on_the_reference_page_fits_a_screen() {
     let (_, rest) = page.split_once("$ fencepost compare billing --no-fence\n").expect("the example");
     let (output, _) = rest.split_once("```").expect("the block ends");
     assert!(!output.contains('…'), "the example leaves nothing out");
-    assert!(output.lines().all(|line| line.chars().count() <= 100) && output.lines().count() <= 60);
+    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 60);
 }
 
 #[test]

@@ -116,7 +116,7 @@ fn the_summary_has_the_table_within_80_columns_and_the_options_of_each_row() {
         assert_eq!(lines.len(), rows.len(), "{summary}");
         for (row, line) in rows.iter().zip(lines) {
             assert!(line.chars().count() <= 80, "{summary}");
-            let fails = |column: &&Value| row["cells"][column.as_str().unwrap()]["result"] == "fails";
+            let fails = |column: &&Value| row["cells"][column.as_str().unwrap()]["mark"] == "damage";
             assert_eq!(line.matches('✗').count(), columns.iter().filter(fails).count(), "{summary}");
             assert!(
                 row["cells"]["pause"]["data"].is_string() && row["cells"]["pause"].get("idle_us").is_none()

@@ -127,7 +127,11 @@ impl FixTable {
         if row.cells.iter().flatten().any(is_newly_stuck) || fixes.new_failure(fix) == Some(Failure::Stuck) {
             label += " (new: the lock can get stuck)";
         }
-        if row.cells.iter().flatten().any(|cell| cell.mark() == Mark::NotDone) {
+        let is_undone = |cell: &Option<FixCell>| {
+            cell.as_ref().is_some_and(|cell| cell.mark() == Mark::NotDone && !cell.is_never_done)
+        };
+        let mut with_as_it_is = row.cells.iter().zip(self.rows.iter().flat_map(|first| &first.cells));
+        if with_as_it_is.any(|(cell, as_it_is)| is_undone(cell) && !is_undone(as_it_is)) {
             label += " (but the job can stay undone)";
         }
         label
@@ -270,6 +274,7 @@ impl FixCell {
             Mark::Unknown if self.changes.is_none() => return "Unknown: no run was made.".to_owned(),
             Mark::Unknown => return unknown(self.covered.as_ref()),
             Mark::NoneFound => format!("{}: no {} {when}", mark.text(), fixes.noun(self.failure)),
+            Mark::NotDone if self.is_never_done => format!("{}, even without a fault", mark.text()),
             Mark::Damage if self.replaces_own_value() => {
                 format!("damage: a worker's late write replaces its newer one {when}")
             }

@@ -103,11 +103,11 @@ impl Covered {
         if self.unsettled > 0 {
             text += &format!("; {} did not settle", count(self.unsettled));
         }
-        let none = if self.is_reached_elsewhere { "With some faults, no run" } else { "No run" };
+        let none = if self.is_reached_elsewhere { "Some searches did not reach" } else { "No run reached" };
         match self.unreached.as_slice() {
             [] => text + ".",
-            [only] => format!("{text}. {none} reached {only}."),
-            [first, others @ ..] => format!("{text}. {none} reached {first}, or {} more.", others.len()),
+            [only] => format!("{text}. {none} {only}."),
+            [first, others @ ..] => format!("{text}. {none} {first}, or {} more.", others.len()),
         }
     }
 

@@ -113,8 +113,10 @@ impl<'a> Repaired<'a> {
                 is_known &= record.has_found_none();
             }
         }
-        let is_varied =
-            |run: &&FailedRun| run.origin == Origin::Remains && run.claim.scope.varied == Varied::Nothing;
+        let is_varied = |run: &&FailedRun| {
+            let has_failure = [Failure::Damage, self.goal.run.failure].contains(&run.failure);
+            has_failure && run.origin == Origin::Remains && run.claim.scope.varied == Varied::Nothing
+        };
         let mut cell = match self.fix.still_breaks.iter().find(is_varied) {
             Some(other_start) => FixCell::of_failed(other_start.clone()),
             None => self.with_larger_faults(runner, &faults)?.unwrap_or_else(|| this_run.clone()),

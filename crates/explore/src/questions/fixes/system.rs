@@ -99,6 +99,7 @@ fn other_starts(runner: &mut Runner, document: &Document) -> Step<Option<Shown>>
                 added: None,
                 without_fault: None,
                 has_added_rival: false,
+                is_never_done: false,
                 claims: Vec::new(),
                 covered: Covered::default(),
             });

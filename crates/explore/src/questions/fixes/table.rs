@@ -106,6 +106,8 @@ pub struct FixCell {
     pub(super) least_mark: Mark,
     /// True if it has a mark other than "none found" only with the remedy.
     pub(crate) has_new_mark: bool,
+    /// True if the job is not done even without a fault.
+    pub(crate) is_never_done: bool,
     pub(super) judged: Option<Judged>,
     /// The end of the holder's work, if the run is shown only up to there.
     pub(super) end_of_work: Option<Span>,
@@ -129,10 +131,10 @@ impl FixCell {
         of_result.max(self.least_mark)
     }
 
-    /// Returns the cell's run if it does no damage, but leaves the job undone.
+    /// Returns the cell's run if its fault does no damage, but leaves the job undone.
     pub(super) fn undone(&self) -> Option<FailedRun> {
         let (judged, failure) = (self.judged?, Failure::NoProgress);
-        if self.mark() != Mark::NotDone || !failure.occurs_in(&judged) {
+        if self.mark() != Mark::NotDone || self.is_never_done || !failure.occurs_in(&judged) {
             return None;
         }
         Some(FailedRun::example(
@@ -173,6 +175,7 @@ impl FixCell {
             changes: None,
             least_mark: Mark::NoneFound,
             has_new_mark: false,
+            is_never_done: false,
             judged: None,
             end_of_work: None,
             failed: None,
@@ -228,6 +231,7 @@ impl FixCell {
         }
         let pause = shown.pause_of_worker();
         let mut cell = Self::of_run(Failure::Damage, shown.condition, shown.changes, shown.judged);
+        cell.is_never_done = shown.is_never_done;
         (cell.least_mark, cell.covered) = (shown.mark, Some(shown.covered));
         if let Some(run) = &mut cell.failed {
             if pause.is_some() {

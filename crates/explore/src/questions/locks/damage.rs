@@ -52,6 +52,8 @@ pub(crate) struct Shown {
     /// The changes that give the run without a fault, if that is unsafe already.
     pub(crate) without_fault: Option<Vec<ValueChange>>,
     pub(crate) has_added_rival: bool,
+    /// True if the job is not done even without a fault.
+    pub(crate) is_never_done: bool,
     /// Claims that no run has damage.
     pub(crate) claims: Vec<Claim>,
     pub(crate) covered: Covered,
@@ -220,6 +222,7 @@ impl OwnLock {
             added: Some(hit.clone()),
             without_fault: survey.judged.assessment.is_unsafe.then(without_faults),
             has_added_rival: self.has_added_rival(),
+            is_never_done: !survey.gets_work_done,
             claims: Vec::new(),
             covered,
         }

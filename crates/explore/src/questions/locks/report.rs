@@ -77,10 +77,10 @@ impl<'a> LockReport<'a> {
         self.advised().is_some_and(|(row, _)| row.checks_writes())
     }
 
-    /// Returns the faults after which that row leaves the job undone.
-    pub(crate) fn undone(self) -> Vec<LockFault> {
+    /// Returns the faults after which the work of that row has this mark.
+    pub(crate) fn faults_with(self, of_work: Mark) -> Vec<LockFault> {
         let cells = self.advised().into_iter().flat_map(|(_, cells)| cells.iter().flatten());
-        cells.filter(|cell| cell.of_work == Mark::NotDone).map(|cell| cell.fault).collect()
+        cells.filter(|cell| cell.of_work == of_work).map(|cell| cell.fault).collect()
     }
 
     /// Returns true if that row loses a grant, but its checks keep the data intact in every cell.

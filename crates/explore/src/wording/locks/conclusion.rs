@@ -7,6 +7,7 @@ use document::text::{capitalised, join_words};
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
+use crate::kit::mark::Mark;
 use crate::questions::fixes::labels::joined;
 use crate::questions::locks::{Adjustment, Cell, LockFault, LockReport, LockRow, LockTable, Standing};
 
@@ -121,7 +122,7 @@ impl LockReport<'_> {
         };
         if common.is_empty() && !best.is_empty() {
             return match (best.len(), best.iter().any(|row| row.is_own())) {
-                (1, true) => self.with_lint_errors(with_exception("Keep your lock.")),
+                (1, true) => self.with_lint_errors(with_exception(&self.with_stops("Keep your lock."))),
                 (1, false) => with_exception(&format!("Choose {}.", name(best[0]))),
                 _ => self.with_lint_errors(with_exception(
                     "Among the safe ones, choose by the time in which nobody works.",
@@ -134,13 +135,8 @@ impl LockReport<'_> {
             );
         }
         if self.loses_only_grants() {
-            let mut advice =
-                "The lock can be granted twice, but the store's check kept the data intact.".to_owned();
-            let undone = self.undone();
-            if !undone.is_empty() {
-                advice += &format!(" The job can stay undone after {}.", either(&undone));
-            }
-            return self.with_lint_errors(with_exception(&advice));
+            let advice = "The lock can be granted twice, but the store's check kept the data intact.";
+            return self.with_lint_errors(with_exception(&self.with_stops(advice)));
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
         let Some(protection) = self.protection() else {
@@ -154,6 +150,20 @@ impl LockReport<'_> {
         let action = joined(&protection.remedies, |remedy| &remedy.action);
         let rest = if protection.defeats > 0 { " That does not repair every run." } else { "" };
         format!("{subject} enough by itself: {action}.{rest}")
+    }
+
+    /// Adds the faults after which the work stops in the row that the advice is about.
+    fn with_stops(self, advice: &str) -> String {
+        let mut advice = advice.to_owned();
+        for (mark, result) in
+            [(Mark::NotDone, "The job can stay undone"), (Mark::StuckLock, "The lock can get stuck")]
+        {
+            let faults = self.faults_with(mark);
+            if !faults.is_empty() {
+                advice += &format!(" {result} after {}.", either(&faults));
+            }
+        }
+        advice
     }
 
     /// Adds the errors that `lint` finds in the user's own row, one for each rule.

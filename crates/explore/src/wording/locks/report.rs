@@ -15,8 +15,7 @@ const NO_RESULT: &str = "The lock is not granted even without a fault, or the se
 /// In these functions, `cells` has the results of [`LockTable::searches`]. [`LockTable::report`] has all columns.
 impl LockTable {
     /// Explains the words in the cells.
-    pub const LEGEND: &str = "A cell has the worst result over sampled starts of the fault, and the longest time in \
-                              which nobody works.";
+    pub const LEGEND: &str = "A cell has its worst sampled run and its longest idle time.";
 
     fn short_report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {
         LockReport { table: self, faults: &LockFault::ALL, cells }
