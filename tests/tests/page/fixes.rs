@@ -102,13 +102,13 @@ fn the_table_follows_apply_and_undo_and_keeps_the_focus() {
     on_link("fix-follows", "#v=1&story=redis&tab=break", async |page| {
         search_ends(&page).await;
         let before = marks(&page, 0).await;
-        assert_eq!(page.attr("#remedy-0-pause", "data-mark").await, "damage");
-        let watch = "new MutationObserver(() => window.hadOld ||= document.querySelector('#remedy-0-pause.old') !== null)
+        assert_eq!(page.attr("#remedy-0-delayed-write", "data-mark").await, "damage");
+        let watch = "new MutationObserver(() => window.hadOld ||= document.querySelector('#remedy-0-delayed-write.old') !== null)
             .observe(document.querySelector('#fixes'), { attributes: true, subtree: true })";
         page.run(watch, vec![]).await;
         page.click(FIRST_REMEDY).await;
         page.keys(APPLY, &Key::Enter).await;
-        page.element("#remedy-0-pause:not(.old)[data-mark='none-found']").await;
+        page.element("#remedy-0-delayed-write:not(.old)[data-mark='none-found']").await;
         page.element("#remedy-0:focus").await;
         assert_eq!(page.run("return window.hadOld", vec![]).await, true);
         page.click("#undo").await;
@@ -130,7 +130,7 @@ fn the_tab_is_among_the_first_stops_of_the_tab_key() {
 #[test]
 fn two_faults_are_tried_without_an_edit_and_name_a_line_of_the_program() {
     on_link("two-faults", &format!("{UNFENCED_BILLING}&tab=fixes"), async |page| {
-        page.click("#two-faults").await;
+        page.keys("#two-faults", &Key::Enter).await;
         page.element("#cell-verdict.bad").await;
         let said = page.text("#cell-said").await;
         assert!(said.contains("Pause ") && said.contains("(line "), "{said}");

@@ -1,6 +1,6 @@
 //! The table of locks against faults. Its cells equal those of a native search.
 
-use explore::{Cell, LockFault, LockTable};
+use explore::{Cell, LockTable};
 use fencepost_tests::case;
 use scenario::simulate;
 

@@ -10,6 +10,7 @@ use crate::state::fixes::FixFinder;
 use crate::state::risks::{Risk, risks};
 use crate::ui::flow::Only;
 use crate::ui::signal::effect;
+use crate::ui::unbroken::unbroken;
 
 #[component]
 pub(super) fn Safety() -> impl IntoView {
@@ -21,7 +22,7 @@ pub(super) fn Safety() -> impl IntoView {
             untrack(|| finder.follow());
         }
     });
-    on_cleanup(move || _ = selection.shown.try_set(None));
+    on_cleanup(move || finder.leave());
     let is_busy = Signal::derive(move || search.is_running() || rested.read().is_none());
     let answer = move || match table.read().answer.as_str() {
         "" => "Is it safe?".to_owned(),
@@ -60,7 +61,7 @@ fn Risks() -> impl IntoView {
     let line = |Risk { is_error, text, fix }| {
         view! {
             <li class="risk" class:error=is_error>
-                <p><b>{if is_error { "Error: " } else { "Risk: " }}</b>{text}</p>
+                <p><b>{if is_error { "Error: " } else { "Risk: " }}</b>{unbroken(&text)}</p>
                 {fix.map(|(name, document)| view! { <ApplyButton name document result=String::new() attr:class="chip" /> })}
             </li>
         }

@@ -132,6 +132,12 @@ impl FixFinder {
         self.wanted.set(Some(column_and_mark));
     }
 
+    /// Ends the selection when the tab is closed, also one that waits for its cell.
+    pub(crate) fn leave(self) {
+        self.wanted.try_set(None);
+        self.selection.shown.try_set(None);
+    }
+
     /// The scenario's own fault can have another column than the wanted one, so another cell with the mark does too.
     fn select_wanted(self) {
         let Some((column, mark)) = self.wanted.get() else { return };
