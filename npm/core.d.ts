@@ -554,7 +554,15 @@ export interface FixTable {
 }
 
 /** The result of a cell in one word. The four between `damage` and `none-found` mean "no damage, but". */
-export type Mark = "damage" | "granted-twice" | "not-done" | "stuck-lock" | "lost-lock" | "none-found" | "unknown";
+export type Mark =
+  | "damage"
+  | "granted-twice"
+  | "not-done"
+  | "stuck-lock"
+  | "lost-lock"
+  | "none-found"
+  | "unknown"
+  | (string & {});
 
 export interface FixTableRow {
   /** Index into `fixes`; null for the scenario as it is. */

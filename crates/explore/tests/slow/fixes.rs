@@ -46,13 +46,14 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     assert_eq!(
         [0, 1, 2, 3].map(|place| protections[place].name.as_str()),
         [
-            "A version check at billing",
             "A unique key for each item at billing",
             "A fence at billing, and etcd as the lock service, which issues tokens",
+            // A pause can leave the job undone.
+            "A version check at billing",
             "A fence at billing, and a counter that serves as the token",
         ]
     );
-    let (etcd, counter) = (protections[2], protections[3]);
+    let (etcd, counter) = (protections[1], protections[3]);
     let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
     let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("all servers restart");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));

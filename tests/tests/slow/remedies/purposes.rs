@@ -32,7 +32,8 @@ fn fixes(document: &Document) -> Fixes {
 #[test]
 fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
     for (lock, store, protection) in [
-        ("redis", "unfenced", Kind::Versions),
+        // With a version check, a jump of the clock can leave the job undone.
+        ("redis", "unfenced", Kind::UniqueKey),
         ("postgres-row", "unfenced", Kind::Fence),
         ("redis", "external-api", Kind::IdempotencyKeys),
     ] {

@@ -260,6 +260,15 @@ impl Cells {
         Some(cell)
     }
 
+    /// Returns a run in which the job stays undone: after a pause, or after another fault with which that is new.
+    fn undone(&self, all: &[Self]) -> Option<FailedRun> {
+        let undone_in = |cells: &Self, fault| cells.get(FixColumn::Fault(fault)).and_then(FixCell::undone);
+        let is_new =
+            |fault: &LockFault| all.first().is_none_or(|as_it_is| undone_in(as_it_is, *fault).is_none());
+        let mut others = LockFault::COLUMNS.iter().copied().filter(is_new);
+        undone_in(self, LockFault::Pause).or_else(|| others.find_map(|fault| undone_in(self, fault)))
+    }
+
     /// Gives a fix the limits that its cells show, once all are finished.
     pub(super) fn complete(&self, fix: &mut Fix, columns: &Columns, all: &[Self]) {
         if columns.searched().into_iter().any(|column| self.get(column).is_none()) {
@@ -267,7 +276,7 @@ impl Cells {
         }
         let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
         let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
-        let undone = self.get(FixColumn::Fault(LockFault::Pause)).and_then(FixCell::undone);
+        let undone = self.undone(all);
         // A cell has only one run. That can hide that the fix needs every server, or the pause that decides its purpose.
         let is_kept = |run: &FailedRun| {
             run.origin == Origin::New || run.pauses_worker() || Some(run) == undone.as_ref()
