@@ -6,7 +6,9 @@ use kernel::{ProcessId, SimTime, Span};
 use super::Explainer;
 use super::course::restarted_by;
 use crate::judge::assessment::Assessor;
-use crate::judge::facts::{Block, Ending, FaultTarget, LeaderTerm, LeaseFate, failovers};
+use crate::judge::facts::{
+    Block, Campaign, Deadline, DeadlineBy, Ending, FaultTarget, LeaderTerm, LeaseFate, failovers,
+};
 use crate::world::topology::Group;
 
 /// An election or a promotion.
@@ -21,6 +23,8 @@ pub(crate) struct NewLeader<'a> {
     pub(crate) fate: Option<LeaseFate>,
     /// Time without a leader, if the subject's lease ran out during it.
     pub(crate) vacancy: Option<Span>,
+    /// True if the subject's lease expired at once, because the server's copy of it lacked a renewal.
+    pub(crate) lacks_renewals: bool,
 }
 
 /// Returns true if the service answers a request for a lock only after a majority has stored the grant.
@@ -56,8 +60,47 @@ impl<'a> Explainer<'a> {
             is_elected: has_campaigned && self.topology.only_server().is_none(),
             deposed: leader_at(term.from),
             fate: self.fate_under(term),
+            lacks_renewals: self.lacks_renewals(term),
             vacancy: (has_expired && leader_at(fault.from).is_none()).then(|| term.from.since(fault.from)),
         }
+    }
+
+    fn lacks_renewals(&self, term: &LeaderTerm) -> bool {
+        let Some(lease) = self.subject.lease else { return false };
+        let is_valid_renewal = |deadline: &Deadline| {
+            deadline.by == DeadlineBy::Renewal
+                && deadline.server != term.process
+                && deadline.until > term.from
+        };
+        (lease.ended, lease.ended_by) == (Some((term.from, Ending::Expired)), term.process)
+            && lease.deadlines.iter().any(is_valid_renewal)
+    }
+
+    /// Returns the first campaign during a partition that leaves the candidate and a waiting worker without a majority,
+    /// with the number of servers on their side.
+    pub(super) fn campaign_without_majority(&self, block: &Block) -> Option<(&'a Campaign, usize)> {
+        let (FaultKind::Partition, FaultTarget::Links(links)) = (self.kind(block), &block.target) else {
+            return None;
+        };
+        let Self { facts, topology, .. } = *self;
+        let servers = || topology.group(Group::LockService);
+        let reaches = |one: ProcessId, other: ProcessId| {
+            let (one, other) = (topology.host_of(one), topology.host_of(other));
+            !links.contains(&(one, other)) && !links.contains(&(other, one))
+        };
+        let reached_by = |process| servers().filter(|server| reaches(process, server.process)).count();
+        let lacks_majority = |process| 2 * reached_by(process) <= servers().count();
+        let keeps_worker_waiting = |campaign: &&Campaign| {
+            facts.lock_waits.iter().any(|wait| {
+                let waits_then = (wait.from..wait.until.unwrap_or(SimTime::NEVER)).contains(&campaign.from);
+                waits_then && reaches(wait.worker, campaign.process) && lacks_majority(wait.worker)
+            })
+        };
+        let lasting = block.from..block.until.unwrap_or(SimTime::NEVER);
+        let during = facts.campaigns.iter().filter(|campaign| lasting.contains(&campaign.from));
+        let campaign =
+            during.filter(|campaign| lacks_majority(campaign.process)).find(keeps_worker_waiting)?;
+        Some((campaign, reached_by(campaign.process)))
     }
 
     fn forgets_lease(&self, term: &LeaderTerm) -> bool {

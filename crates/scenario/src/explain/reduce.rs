@@ -73,25 +73,36 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
             candidate.is_cause = !only_blocks && !is_side_effect && !trials.is_idle_as_long(without);
         }
     }
-    // The last that suffices remains: a setting, or else the fault that has ended the subject's lease.
-    let mut enders = Vec::new();
+    // The last that suffices remains: a setting, or else the fault that has the greatest part in this run.
+    let mut parts = vec![Part::None; candidates.len()];
     for &index in &optional {
-        if optional.len() > 1
-            && candidates[index].is_fault()
-            && ends_lease(trials, &candidates[index], index)?
-        {
-            enders.push(index);
+        if optional.len() > 1 && candidates[index].is_fault() {
+            parts[index] = part_of(trials, &candidates[index], index)?;
         }
     }
-    kernel::order::by_key(&mut optional, |index| (!candidates[*index].is_fault(), enders.contains(index)));
+    kernel::order::by_key(&mut optional, |index| (!candidates[*index].is_fault(), parts[*index]));
     keep_enough(trials, candidates, removed, &optional)
 }
 
-/// Returns true if the subject loses its lock later, or not at all, without a candidate.
-fn ends_lease(trials: &mut Trials<'_>, candidate: &Candidate, index: usize) -> Option<bool> {
+/// What a fault does while all others are present, from the least to the most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Part {
+    None,
+    ChangesEvents,
+    /// Without it, the subject loses its lock later, or not at all.
+    EndsLease,
+}
+
+fn part_of(trials: &mut Trials<'_>, candidate: &Candidate, index: usize) -> Option<Part> {
     let (explainer, without) = (trials.explainer, trials.without(&[index])?);
     let comparison = Comparison::of(&trials.own, &without.result, candidate.at, explainer.scenario);
-    Some(explainer.brings_loss(&comparison.changes))
+    Some(if explainer.brings_loss(&comparison.changes) {
+        Part::EndsLease
+    } else if comparison.has_changes {
+        Part::ChangesEvents
+    } else {
+        Part::None
+    })
 }
 
 fn has_no_effect(trials: &mut Trials<'_>, removed: &[usize], index: usize) -> Option<bool> {

@@ -70,8 +70,12 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
     for (index, candidate) in candidates.iter().enumerate().filter(|(_, candidate)| candidate.is_fault()) {
         let Some(without) = trials.without(&[index]) else { continue };
         let comparison = Comparison::of(&own, &without.result, candidate.at, explainer.scenario);
+        // The steps say that the holder got no renewal, whatever else would have ended its work.
+        let keeps_from_renewing = comparison.has_changes
+            && explainer.block_of(candidate).is_some_and(|block| explainer.keeps_from_renewing(block));
         // If another fault would take its place, the run without a cause shows nothing of what the cause did.
         let is_behind_loss = explainer.brings_loss(&comparison.changes)
+            || keeps_from_renewing
             || (candidate.is_cause && trials.remains(&without.result));
         if candidate.is_cause && without.result.findings.size(own.finding()) == 0 {
             attribution.needed.push(candidate.clone());
@@ -116,8 +120,12 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             if contributes {
                 attribution.contributors.push(candidate.clone());
             }
-            is_step =
-                runs.is_step() || contributes || explains_expiry || explains_takeover || fails_health_check;
+            is_step = runs.is_step()
+                || keeps_from_renewing
+                || contributes
+                || explains_expiry
+                || explains_takeover
+                || fails_health_check;
             attribution.faults.push(runs.test());
         }
         // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.

@@ -1,6 +1,6 @@
 //! The banner of a run: a headline, one sentence of cause, and a colour.
 
-use super::focus::FaultRole;
+use super::focus::{FaultRole, Focus};
 use super::run::Run;
 use crate::judge::assessment::Colour;
 
@@ -27,12 +27,14 @@ pub enum Move<'a> {
     Opened,
     /// The fault with this id was added or selected.
     Selected(&'a str),
+    /// The fault with this id was dropped. If the result is a wait, the headline says what that fault did.
+    Dropped(&'a str),
     /// The scenario was edited. This is its run before the edit.
     Edited(&'a Run),
 }
 
 impl Run {
-    /// Returns what happened in this run. Only the details depend on the move. Simulates nothing.
+    /// Returns what happened in this run. Except after a drop, only the details depend on the move. Simulates nothing.
     pub fn banner(&self, latest: Move<'_>) -> Banner {
         let colour = match self.basis.rating {
             Some(rating) => rating.colour(),
@@ -40,14 +42,21 @@ impl Run {
             None => Colour::Amber,
         };
         let answer = match latest {
-            Move::Selected(id) => self.answer_about(id).map(str::to_owned),
+            Move::Selected(id) | Move::Dropped(id) => self.answer_about(id).map(str::to_owned),
             Move::Edited(before) if before.scenario != self.scenario => self.answer_since(before),
             Move::Edited(_) | Move::Opened => None,
         };
+        let Focus { summary, confirmed_cause, wait, .. } = &self.focus;
+        let (headline, cause) = match (latest, &answer) {
+            (Move::Dropped(_), Some(answer)) if !wait.is_empty() => {
+                (first_sentence(answer).to_owned(), format!("{summary} {confirmed_cause}").trim().to_owned())
+            }
+            _ => (summary.clone(), confirmed_cause.clone()),
+        };
         Banner {
             colour,
-            headline: self.focus.summary.clone(),
-            cause: self.focus.confirmed_cause.clone(),
+            headline,
+            cause,
             details: self.focus.availability.iter().cloned().chain(answer).collect(),
             condition: self.survives_failover_without_lag().then_some("This assumes that no replica lags."),
         }
@@ -71,4 +80,8 @@ impl Run {
         let effect = self.focus.faults.get(index)?;
         (effect.role != FaultRole::Untested).then_some(&*effect.text)
     }
+}
+
+fn first_sentence(text: &str) -> &str {
+    text.find(". ").map_or(text, |stop| &text[..=stop])
 }

@@ -9,7 +9,7 @@ use crate::explain::account::Account;
 use crate::explain::candidates::Candidate;
 use crate::explain::comparison::{Comparison, RunResult};
 use crate::explain::readings::Reading;
-use crate::explain::steps::{Step, listed};
+use crate::explain::steps::{Event, Step, listed};
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Assessor, Rating};
 use crate::judge::facts::Clocks;
@@ -157,6 +157,11 @@ fn focus(account: &Account<'_>, listed: &[&Step<'_>]) -> Focus {
         subject: step.subject,
         writes: step.group.as_ref().map(|group| group.writes.clone()).unwrap_or_default(),
         decision: step.decision(run.facts),
+        log_event: step.log_event,
+        missing_majority: match step.fact.event {
+            Event::VotesMissing { reached } => Some(reached),
+            _ => None,
+        },
     };
     let mut focus = Focus {
         summary: summary.headline().to_owned(),

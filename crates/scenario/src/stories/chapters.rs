@@ -135,7 +135,7 @@ const LOST_TOKEN: Chapter = Chapter {
             variant: "later",
             label: "Later failover",
             button: "Fail over after the copy",
-            answer: "Yes, once the replica has A's token: B gets 34, and the fence rejects 33.",
+            answer: "Yes, once the replica has A's token. The renewals lag too, so the lease still ends, but B gets 34.",
         },
         etcd("With etcd, no token repeats: a majority stores each grant before it counts."),
     ],
@@ -162,7 +162,7 @@ const RAFT_LOG: Chapter = Chapter {
     label: "Raft",
     original_label: "Failover",
     question: "Why does Raft keep the token that Redis lost?",
-    answer: "It answers only once a majority has the entry. These servers are slow on purpose.",
+    answer: "etcd runs Raft, which answers only once a majority has the entry. These servers are slow on purpose.",
     moves: &[
         ChapterMove {
             variant: "cut-off",

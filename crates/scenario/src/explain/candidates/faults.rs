@@ -6,7 +6,7 @@ use kernel::{ProcessId, RecordId, SimTime, Span};
 use super::{Candidate, Cause, Explainer, Removal};
 use crate::explain::clocks::{deciding_clocks, timestamp_clock};
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{Block, Ending, FaultInterval, FaultTarget, IncidentKind, WrongClock};
+use crate::judge::facts::{Block, Ending, FaultInterval, FaultTarget, IncidentKind, Loss, WrongClock};
 use crate::judge::verdict::LostBy;
 use crate::world::topology::Group;
 
@@ -221,6 +221,15 @@ impl Explainer<'_> {
         !self.is_of_clock(block)
             && block.overlaps(self.subject.renewed(), until)
             && self.subject.worker.is_some_and(|worker| self.affects_client(block, worker))
+    }
+
+    /// Returns true if the subject has given up for lack of a renewal, while a fault has kept it from the lock service.
+    pub(crate) fn keeps_from_renewing(&self, block: &Block) -> bool {
+        let Some((at, LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed))) = self.loss()
+        else {
+            return false;
+        };
+        self.disturbs_holder(block, at) && block.overlaps(at, at)
     }
 
     /// Returns true for a fault that began after the subject's last renewal and lasted until it gave up, if that is the

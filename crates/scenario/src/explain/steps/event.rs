@@ -29,14 +29,19 @@ pub(crate) enum Event<'a> {
     NeverCommitted {
         worker: ProcessId,
         copies: usize,
-        replaced: Option<SimTime>,
     },
+    /// The process dropped this worker's request for the entries of a newer leader.
+    EntryReplaced(ProcessId),
     /// The process has an entry that the candidate lacks. It was written for this worker.
     RefusedVote {
         candidate: ProcessId,
         worker: Option<ProcessId>,
     },
 
+    /// The process asked for votes, but a partition let it reach only this many servers, itself included.
+    VotesMissing {
+        reached: usize,
+    },
     /// The workers use no lock.
     NoLock,
     /// The lock gives no token, and the process is a store that needs one.

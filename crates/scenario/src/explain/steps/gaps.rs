@@ -1,9 +1,12 @@
 //! Makes the listed steps follow one grant after another.
 
-use super::{Event, Rank, Step, StepSubject, Steps, listed_places};
+use kernel::SimTime;
+
+use super::{Event, Fact, Rank, Step, StepSubject, Steps, listed_places};
 use crate::explain::Explainer;
 use crate::explain::outcome::hold_of;
-use crate::judge::facts::Lease;
+use crate::judge::assessment::Finding;
+use crate::judge::facts::{Ending, Lease};
 
 /// Grants that no step states.
 #[derive(Clone, Copy)]
@@ -14,6 +17,46 @@ pub(crate) struct Gap<'a> {
 }
 
 impl Steps<'_> {
+    /// Makes the subject's grant a step, however many others there are.
+    pub(super) fn list_own_grant(&mut self) {
+        let is_own_grant =
+            |step: &&mut Step<'_>| step.rank == Rank::Filler && matches!(step.fact.event, Event::Acquired(_));
+        if let Some(step) = self.all.iter_mut().find(is_own_grant) {
+            step.rank = Rank::Context;
+        }
+    }
+
+    /// Lists the subject's grant if a step is about an earlier one of the same worker. The two would seem to be one.
+    pub(super) fn separate_grants(&mut self) {
+        let Explainer { facts, subject, .. } = self.explainer;
+        let Some(own) = subject.lease else { return };
+        let is_under_earlier_grant = |step: &Step<'_>| {
+            let Fact { at, process, .. } = step.fact;
+            let has_held = facts.beliefs.iter().any(|hold| hold.worker == process && hold.from <= at);
+            step.rank != Rank::Unlisted && process == own.worker && at < own.granted && has_held
+        };
+        if self.all.iter().any(is_under_earlier_grant) {
+            self.list_own_grant();
+        }
+    }
+
+    /// Leaves out the ordinary handover of a run without a finding, if the document's focus ends before it.
+    pub(super) fn end_with_focus(&mut self) {
+        let Explainer { scenario, subject, finding, .. } = self.explainer;
+        let end = scenario.focus.as_ref().and_then(|focus| focus.to).map(|to| SimTime::ZERO + to.0);
+        if let (Some(end), Some((released, Ending::Released))) =
+            (end, subject.lease.and_then(|lease| lease.ended))
+            && finding == Finding::Nothing
+            && end < released
+        {
+            for step in &mut self.all {
+                if matches!(step.fact.event, Event::LeaseEnded(Ending::Released) | Event::Succeeded { .. }) {
+                    step.rank = Rank::Unlisted;
+                }
+            }
+        }
+    }
+
     /// Gives each step the grants that it presumes, and that the steps before it lack. A filler is not worth that.
     pub(super) fn close_gaps(&mut self) {
         let explainer = self.explainer;
@@ -37,7 +80,7 @@ impl Steps<'_> {
 
 impl<'a> Explainer<'a> {
     /// Returns the grant whose start a step states.
-    fn grant_in(&self, step: &Step<'a>) -> Option<&'a Lease> {
+    pub(super) fn grant_in(&self, step: &Step<'a>) -> Option<&'a Lease> {
         let leases = &self.facts.leases;
         step.joined.iter().rev().chain([&step.fact]).find_map(|fact| match fact.event {
             Event::Acquired(lease) | Event::Succeeded { next: lease, .. } => Some(lease),

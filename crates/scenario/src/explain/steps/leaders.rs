@@ -1,6 +1,6 @@
-//! Steps for an election or a promotion.
+//! Steps for an election, whether it succeeds or fails, and for a promotion.
 
-use super::{Event, Rank, Step, Steps};
+use super::{Event, Rank, Step, StepSubject, Steps};
 use crate::explain::leaders::NewLeader;
 use crate::judge::facts::{Block, Ending, LeaderTerm, LeaseFate};
 
@@ -40,6 +40,19 @@ impl Steps<'_> {
         }
         if let (Some(at), Some((node, _))) = (explainer.leased_during(term), explainer.own_node()) {
             self.add(Rank::Cause, at, node, Event::LeaderLeaseValid);
+        }
+    }
+
+    /// Adds the first campaign that a partition among the steps keeps from a majority, while a worker waits on that side.
+    pub(super) fn missing_votes(&mut self) {
+        let explainer = self.explainer;
+        let faults = self.all.iter().filter_map(|step| match step.subject {
+            StepSubject::Fault(fault) => explainer.facts.block(fault),
+            _ => None,
+        });
+        let failed = faults.filter_map(|fault| explainer.campaign_without_majority(fault)).next();
+        if let Some((campaign, reached)) = failed {
+            self.add(Rank::Context, campaign.from, campaign.process, Event::VotesMissing { reached });
         }
     }
 

@@ -108,7 +108,9 @@ impl<'a> Steps<'a> {
         let rank = if self.explainer.finding.is_unsafe() { Rank::Context } else { Rank::Outcome };
         let Explainer { assessor, facts, .. } = self.explainer;
         let acknowledgements = assessor.losses().filter_map(|hold| match hold.belief.ended? {
-            (at, Loss::Released) if facts.acknowledged_late(&hold.belief.lock).is_none() => {
+            (at, Loss::Released)
+                if facts.acknowledged_late(&hold.belief.lock).is_none() && !facts.gives_back(hold.belief) =>
+            {
                 Some((at, hold.belief.worker))
             }
             _ => None,

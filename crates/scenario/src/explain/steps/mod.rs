@@ -13,6 +13,7 @@ mod mechanisms;
 mod protections;
 mod reads;
 mod takeover;
+mod tokens;
 mod workers;
 mod writes;
 
@@ -22,6 +23,8 @@ pub(crate) use self::event::{Event, Fact, Sending};
 pub(crate) use self::gaps::Gap;
 pub(crate) use self::groups::{GroupKind, WriteGroup};
 pub(crate) use self::leaders::new_leader_in;
+pub(crate) use self::logs::LogEvent;
+pub(crate) use self::tokens::TokenFate;
 use super::readings::Reading;
 use super::wait::Reason;
 use super::{Attribution, Explainer};
@@ -74,6 +77,10 @@ pub(crate) struct Step<'a> {
     pub(crate) delay: Option<(Idle<'a>, Reason<'a>)>,
     /// The grants since the previous step without which this one would mislead.
     pub(crate) gap: Option<Gap<'a>>,
+    /// The event in the servers' logs that the step is about.
+    pub(crate) log_event: Option<LogEvent>,
+    /// The token of the step's grant, if no worker has used it, or else those that were skipped before it.
+    pub(crate) token: Option<TokenFate>,
     pub(crate) subject: StepSubject,
     /// The counted writes for which the step stands.
     pub(crate) group: Option<WriteGroup>,
@@ -120,6 +127,8 @@ impl<'a> Explainer<'a> {
         steps.other_workers();
         steps.mechanisms();
         steps.followed();
+        steps.missing_votes();
+        steps.unused_grant();
         steps.logs();
         steps.merge_new_leader();
         steps.separate_takeover();
@@ -128,7 +137,10 @@ impl<'a> Explainer<'a> {
         }
         steps.readings();
         steps.merge_faults();
+        steps.end_with_focus();
+        steps.separate_grants();
         steps.close_gaps();
+        steps.fates_of_tokens();
         steps.all
     }
 }
@@ -167,6 +179,8 @@ impl<'a> Steps<'a> {
             reading: None,
             delay: None,
             gap: None,
+            log_event: None,
+            token: None,
             subject,
             group: None,
             is_link: false,

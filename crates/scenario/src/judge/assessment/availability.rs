@@ -5,9 +5,9 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::demands::demands;
 use super::{Assessor, Finding};
-use crate::judge::facts::{Incident, IncidentKind, Loss};
+use crate::judge::facts::{Incident, IncidentKind, Loss, Write, WriteKind};
 use crate::judge::verdict::{
-    Activity, Hold, LostBy, Period, covered, instant_work, periods_of, waits, without, without_waits,
+    Activity, Hold, LostBy, Period, Wait, covered, instant_work, periods_of, waits, without, without_waits,
 };
 
 /// Period in which nobody works under a lock that a worker wants.
@@ -121,6 +121,39 @@ impl<'a> Assessor<'a> {
     /// Returns the longest time in which nobody worked under a wanted lock.
     pub(crate) fn longest_idle(&self) -> Span {
         self.idle.iter().map(Idle::length).max().unwrap_or_default()
+    }
+
+    /// Returns true if, whenever two workers were at work under one lock, one of them waited for a store or another lock.
+    pub(crate) fn only_waited_beside_holder(&self) -> bool {
+        let Activity { facts, working, end, .. } = &self.activity;
+        working.iter().all(|(lock, periods)| {
+            let blocked: Vec<Period> =
+                waits(facts, lock, *end).iter().flat_map(|wait| self.parts_in_holds(wait, lock)).collect();
+            covered(periods, 3).is_empty() && without(&covered(periods, 2), &covered(&blocked, 1)).is_empty()
+        })
+    }
+
+    /// Returns the parts of a wait in which its worker is at work under a lock.
+    fn parts_in_holds(&self, wait: &Wait<'_>, lock: &str) -> Vec<Period> {
+        let Activity { holds, absences, end, .. } = &self.activity;
+        let own = holds.iter().filter(|hold| hold.belief.worker == wait.worker && *hold.belief.lock == *lock);
+        let periods = own.flat_map(|hold| periods_of(hold, absences, *end));
+        periods.map(|(from, until)| (from.max(wait.from), until.min(wait.until))).collect()
+    }
+
+    /// Returns the number of items that the stores have accepted well within a time without work.
+    pub(crate) fn writes_during(&self, idle: &Idle<'_>) -> u64 {
+        let Activity { facts, topology, .. } = self.activity;
+        let edge = idle.length().scaled(1, 50);
+        let within = idle.from + edge..idle.until.saturating_sub(edge);
+        let is_of_lock =
+            |write: &Write| topology.lock_of(write.store).is_some_and(|lock| **lock == *idle.lock);
+        let is_item = |write: &Write| write.accepted && matches!(write.kind, WriteKind::Item { .. });
+        facts
+            .writes
+            .iter()
+            .filter(|write| is_item(write) && is_of_lock(write) && within.contains(&write.at))
+            .count() as u64
     }
 
     /// Returns the first such time.

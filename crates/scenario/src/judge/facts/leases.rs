@@ -7,7 +7,7 @@ use document::model::{FaultKind, Scenario};
 use kernel::{ProcessId, RecordId, SimTime, Span};
 use locks::message_queue::MessageChange;
 
-use super::{Facts, Loss};
+use super::{Belief, Facts, IncidentKind, Loss};
 use crate::world::topology::{Group, Topology};
 
 /// Time during which a server was the leader.
@@ -234,6 +234,20 @@ impl Facts {
             }) || self.wrong_clocks.iter().any(|clock| clock.host == server.host && clock.drift_ppm != 0)
         });
         Some(LockDelay { from, next_grant, is_skewed, requested })
+    }
+
+    /// Returns true if the holder has released a lease because it stopped. A queue then delivers the message again.
+    pub(crate) fn is_given_back(&self, lease: &Lease) -> bool {
+        lease.beliefs.last().is_some_and(|last| self.gives_back(&self.beliefs[*last]))
+    }
+
+    /// Returns true if a belief ends with such a release.
+    pub(crate) fn gives_back(&self, belief: &Belief) -> bool {
+        let Some((released, Loss::Released)) = belief.ended else { return false };
+        self.incidents.iter().any(|end| {
+            (end.process, end.at) == (belief.worker, released)
+                && matches!(end.what, IncidentKind::Stopped { .. })
+        })
     }
 
     /// Returns the last renewal of a lease, if the service granted it after the holder had run out of time.

@@ -53,10 +53,14 @@ impl Entry {
         self.id.is_some() && self.commit.is_none()
     }
 
+    /// Returns true if the entry asks for a lock, or is a grant of Redis.
+    pub fn is_request(&self) -> bool {
+        self.lease.is_some() || self.summary.as_ref().is_some_and(|summary| summary.claims.is_some())
+    }
+
     /// Returns true if the entry grants a lock, or would have tried to if it had been committed.
     pub fn decides_grant(&self) -> bool {
-        let is_claim = self.summary.as_ref().is_some_and(|summary| summary.claims.is_some());
-        self.lease.is_some() || (is_claim && self.never_commits())
+        self.lease.is_some() || (self.is_request() && self.never_commits())
     }
 }
 
@@ -119,6 +123,21 @@ impl ServerLogs {
     /// Returns the index of the entry that has led to the grant with this index.
     pub fn entry_of(&self, lease: usize) -> Option<usize> {
         self.entries.iter().position(|entry| entry.lease == Some(lease))
+    }
+
+    /// Returns the instant at which a leader commits an entry.
+    pub fn committed_at(&self, entry: usize) -> Option<SimTime> {
+        Some(self.commits[self.entries[entry].commit?].at)
+    }
+
+    /// Returns true if an entry counts at an instant: from its commit on, and at once for a grant of Redis.
+    pub fn counts_at(&self, entry: usize, at: SimTime) -> bool {
+        self.entries[entry].id.is_none() || self.committed_at(entry).is_some_and(|committed| committed <= at)
+    }
+
+    /// Returns the write with which a server drops an entry.
+    pub(crate) fn replacement_of(&self, entry: usize, server: ProcessId) -> Option<&LogWrite> {
+        self.writes.iter().find(|write| write.server == server && write.replaced.contains(&entry))
     }
 
     /// Returns the indices of the writes between two instants.

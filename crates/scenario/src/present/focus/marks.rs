@@ -45,6 +45,10 @@ pub enum MarkSubject {
         /// False for the monotonic clock, whose reading is the time that it has counted since the start of the run.
         is_wall: bool,
     },
+    /// A candidate asks for votes, but can reach only this many servers, itself included.
+    VotesMissing {
+        reached: usize,
+    },
     /// A leader sends the last heartbeat that a majority acknowledges, and has a leader lease from then on.
     LeaderLease {
         until: SimTime,
@@ -148,6 +152,7 @@ pub(crate) fn add_marks(run: &mut Run) {
     marks.clocks();
     marks.early_expiry();
     marks.election();
+    marks.failed_votes();
     kernel::order::by_key(&mut marks.all, |mark| mark.at);
     let Marks { all, messages, .. } = marks;
     (run.focus.marks, run.focus.messages) = (all, messages);

@@ -16,8 +16,8 @@ pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSu
 pub use self::processes::active_processes;
 pub use self::wait::WaitPart;
 pub use crate::explain::roles::FaultRole;
-use crate::explain::steps;
 pub use crate::explain::steps::StepSubject;
+use crate::explain::steps::{self, LogEvent};
 use crate::judge::facts::{Write, WriteKind};
 use crate::judge::verdict::Activity;
 use crate::present::system::Message;
@@ -58,7 +58,8 @@ pub struct Focus {
     pub faults: Vec<FaultEffect>,
     /// Events besides the steps that decide the outcome, in order of time.
     pub marks: Vec<FocusMark>,
-    /// The messages behind some of the marks: the copies of a grant, and the deciding vote. A picture has them at every scale.
+    /// The messages behind the steps and the marks: the copies of a grant, the votes that decide or fail, and a lost renewal.
+    /// A picture has them at every scale.
     pub messages: Vec<Message>,
     /// True if runs without them have confirmed the causes; false if they are estimated from the trace.
     pub is_tested: bool,
@@ -82,6 +83,10 @@ pub struct FocusStep {
     pub writes: Vec<usize>,
     /// The record of the grant or the election that the step states.
     pub(crate) decision: Option<RecordId>,
+    /// The event in the servers' logs that the step is about.
+    pub(crate) log_event: Option<LogEvent>,
+    /// The number of servers that the step's candidate can reach, if they are no majority.
+    pub(crate) missing_majority: Option<usize>,
 }
 
 impl Focus {

@@ -84,6 +84,20 @@ pub(super) fn records_until(run: &Run, at: SimTime) -> usize {
     run.trace.records().partition_point(|record| record.at <= at)
 }
 
+/// Returns the records that send a message between two instants, both included.
+pub(crate) fn sent_between(
+    run: &Run,
+    from: SimTime,
+    until: SimTime,
+) -> impl Iterator<Item = (RecordId, &Record<SimTypes>)> {
+    let records = run.trace.records();
+    let first = records.partition_point(|record| record.at < from);
+    let later = (first as u32..).map(RecordId).zip(&records[first..]);
+    later
+        .take_while(move |(_, record)| record.at <= until)
+        .filter(|(_, record)| matches!(record.what, RecordKind::Sent { .. }))
+}
+
 /// Returns the messages in flight, and a sentence about the first of them.
 pub(super) fn in_flight(moment: Moment<'_>, heartbeats: bool) -> (Vec<MessageView>, Option<String>) {
     let Moment { run, at } = moment;

@@ -34,6 +34,8 @@ pub struct Message {
     pub ends: SimTime,
     pub is_lost: bool,
     pub is_answer: bool,
+    /// True for a vote that is refused.
+    pub is_refusal: bool,
     pub topic: Topic,
     pub prominence: Prominence,
     /// The worker that sends or receives the message, or whose entry it copies or confirms.
@@ -228,13 +230,18 @@ impl Message {
         let of_entry = of_grant.or(entries.into_iter().next()).and_then(|entry| entry.worker);
         let worker = [from, to].into_iter().find(is_worker).or(of_entry);
         let (sent, ends, is_lost) = (record.at, flight.ends, flight.loss(run).is_some());
-        Self { record: id, from, to, sent, ends, is_lost, is_answer, topic, prominence, worker }
+        let is_refusal = matches!(peer_message, Some(PeerMessage::Vote { is_granted: false, .. }));
+        Self { record: id, from, to, sent, ends, is_lost, is_answer, is_refusal, topic, prominence, worker }
     }
 
     /// Returns the message of a record for [`Focus::messages`](crate::Focus::messages).
     pub(crate) fn deciding(run: &Run, id: RecordId) -> Option<Self> {
+        Self::with_prominence(run, id, Prominence::Deciding)
+    }
+
+    pub(super) fn with_prominence(run: &Run, id: RecordId, prominence: Prominence) -> Option<Self> {
         let flight = Flight::of(run, run.trace.get(id)?)?;
-        Some(Self { prominence: Prominence::Deciding, ..Self::of(run, id, flight) })
+        Some(Self { prominence, ..Self::of(run, id, flight) })
     }
 
     /// Returns the copy of a grant that waits at a Redis primary until it is lost.
@@ -247,6 +254,7 @@ impl Message {
             ends: lost,
             is_lost: true,
             is_answer: false,
+            is_refusal: false,
             topic: Topic::Replication,
             prominence: Prominence::Deciding,
             worker: Some(lease.worker),
@@ -289,7 +297,7 @@ impl Message {
 }
 
 /// Returns the entries that a record sends to a follower, or the grants that it brings to a replica.
-fn carried(run: &Run, id: RecordId) -> Vec<usize> {
+pub(super) fn carried(run: &Run, id: RecordId) -> Vec<usize> {
     let Some(record) = run.trace.get(id) else { return Vec::new() };
     match PeerMessage::of(record) {
         Some(PeerMessage::Append { entries, .. }) => {

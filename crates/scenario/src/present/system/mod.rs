@@ -8,9 +8,11 @@ mod clients;
 mod exchange;
 mod flights;
 mod lines;
+mod log_table;
 mod logs;
 mod messages;
 mod model;
+mod named;
 mod phrases;
 mod records;
 mod servers;
@@ -26,12 +28,14 @@ use document::model::{FaultKind, Shape};
 use document::text::instant;
 
 pub use exchange::exchange;
-pub(crate) use flights::vote_behind;
 pub use flights::{deciding_instant, step};
+pub(crate) use flights::{sent_between, vote_behind};
 pub use lines::time_left;
+pub use log_table::{LogCell, LogRow, LogTable, log_table};
 pub use logs::{entry_name, entry_title};
 pub use messages::{Message, Prominence, Topic, messages_between};
 pub use model::*;
+pub use named::{EntryInQuestion, entries_of_steps, entry_in_question, messages_of_steps};
 pub use stages::{Stage, commit_stages, stages};
 
 /// Returns the system at an instant, after all inputs of that instant. Heartbeats and their answers

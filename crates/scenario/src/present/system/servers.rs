@@ -1,12 +1,15 @@
 //! Lock servers: role, term, votes and election timer.
 
-use kernel::{Health, ProcessId, SimTime, World};
+use kernel::{Health, Map, ProcessId, SimTime, World};
 use locks::{Disk, Logged, Server, ServerTimer, etcd, replicated};
+use raft::LogId;
 
+use super::log_table::Slot;
 use super::logs::{self, ServerLog};
 use super::records::records;
 use super::{Moment, ServerView, Votes};
-use crate::world::topology::Group;
+use crate::judge::facts::ServerRole;
+use crate::world::topology::{Group, Member};
 use actors::Actor;
 use actors::types::{self, Timer};
 
@@ -14,7 +17,7 @@ pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
     let Moment { run, at } = moment;
     let server = |process| {
         let node = moment.node(process);
-        let role = run.facts.role_at(&run.topology, process, at).filter(|_| node.health != Health::Down);
+        let role = role(moment, process);
         ServerView {
             node,
             role,
@@ -67,6 +70,41 @@ pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
     logs::fill(moment, &etcd_logs, &mut servers);
     logs::fill(moment, &member_logs, &mut servers);
     servers
+}
+
+/// Returns the role of a server that is not down.
+pub(super) fn role(moment @ Moment { run, at }: Moment<'_>, server: ProcessId) -> Option<ServerRole> {
+    run.facts.role_at(&run.topology, server, at).filter(|_| moment.health(server) != Health::Down)
+}
+
+/// Returns the entries of each server's log of Raft.
+pub(super) fn stored_entries(Moment { run, at }: Moment<'_>) -> Vec<Vec<Slot>> {
+    fn ids<A: Logged>(log: &raft::Log<A>) -> Vec<LogId> {
+        log.entries().iter().map(|entry| entry.id).collect()
+    }
+
+    let Some(world) = run.world_at(at) else { return Vec::new() };
+    let logs = run.logs();
+    // After a restore from a backup, a leader can use an id again.
+    let mut newest: Map<LogId, usize> = Map::new();
+    for &entry in logs.writes[logs.writes_between(SimTime::ZERO, at)].iter().flat_map(|write| &write.entries)
+    {
+        if let Some(id) = logs.entries[entry].id {
+            newest.insert(id, entry);
+        }
+    }
+    let stored = |server: &Member| {
+        let is_down = world.health(server.process) == Health::Down;
+        let ids = match (world.machine(server.process), world.disk(server.process)) {
+            (_, types::Disk::Lock(Disk::Etcd(disk))) if is_down => ids(&disk.raft().log),
+            (_, types::Disk::Lock(Disk::Member(disk))) if is_down => ids(&disk.raft().log),
+            (Actor::Lock(Server::Etcd(server), _), _) => ids(server.raft().log()),
+            (Actor::Lock(Server::Member(member), _), _) => ids(member.raft().log()),
+            _ => Vec::new(),
+        };
+        ids.into_iter().filter_map(|id| Some(Slot { index: id.index, entry: *newest.get(&id)? })).collect()
+    };
+    run.topology.group(Group::LockService).map(stored).collect()
 }
 
 /// Returns the microseconds until a timer fires, on the server's monotonic clock.

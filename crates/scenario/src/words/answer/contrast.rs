@@ -6,7 +6,7 @@ use kernel::ProcessId;
 use crate::explain::comparison::Contrast;
 use crate::explain::course::{Decision, Entry, HoldEnd, What};
 use crate::judge::assessment::Assessor;
-use crate::judge::facts::{Ending, WriteKind};
+use crate::judge::facts::{Ending, Lease, WriteKind};
 use crate::words::phrases::{effect_words, instant, is_queue, is_same_instant, leader_role, lock_name};
 use crate::words::sentence::Phrase;
 
@@ -70,7 +70,7 @@ impl<'a> Contrasts<'a> {
     }
 
     /// States an event without its time.
-    pub(super) fn event(self, Entry { process, what, .. }: Entry) -> Phrase {
+    pub(super) fn event(self, Entry { at, process, what }: Entry) -> Phrase {
         let (name, is_queue) = (self.run.name(process), is_queue(self.run.scenario));
         let owner = possessive(name);
         match what {
@@ -91,7 +91,17 @@ impl<'a> Contrasts<'a> {
             What::HoldEnded(HoldEnd::Jeopardy) => Phrase::by(name, "suspends its work"),
             What::HoldEnded(HoldEnd::Crashed) => Phrase::by(name, "crashes"),
             What::HoldEnded(HoldEnd::GaveUp) => Phrase::by(name, format!("gives up {}", self.lock())),
-            What::LeaseEnded(Ending::Released) if is_queue => Phrase::by(name, "acknowledges the message"),
+            What::LeaseEnded(Ending::Released) if is_queue => {
+                let facts = self.run.activity.facts;
+                let is_it =
+                    |lease: &&Lease| (lease.worker, lease.ended) == (process, Some((at, Ending::Released)));
+                match facts.leases.iter().find(is_it) {
+                    Some(lease) if facts.is_given_back(lease) => Phrase::by(name, "gives the message back"),
+                    Some(_) => Phrase::by(name, "acknowledges the message"),
+                    // The event is one of the other run.
+                    None => Phrase::of(name, "delivery ends"),
+                }
+            }
             What::LeaseEnded(Ending::Released) => Phrase::by(name, format!("releases {}", self.lock())),
             What::LeaseEnded(Ending::Expired) if is_queue => Phrase::of(name, "delivery times out"),
             What::LeaseEnded(Ending::Expired) => Phrase::of(name, "lease expires"),

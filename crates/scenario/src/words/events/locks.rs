@@ -4,7 +4,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::{EventWriter, Tone};
 use crate::judge::facts::{
-    Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, LeaderTerm, Lease, Loss, Stop,
+    Belief, Deadline, DeadlineBy, Ending, IncidentKind, LeaderTerm, Lease, Loss, Stop,
 };
 use crate::judge::verdict::regressions;
 use crate::words::phrases::{deleter, instant, is_queue, length, loss_in_words, reading, restart_extra};
@@ -262,12 +262,7 @@ impl EventWriter<'_> {
                     (EventKind::Expired, Tone::Fault, self.timeout_text(lease))
                 }
                 Ending::Released if is_queue(self.scenario) => {
-                    let is_stop = |end: &Incident| {
-                        end.process == lease.worker
-                            && matches!(end.what, IncidentKind::Stopped { .. })
-                            && Some(end.at) == self.released_at(lease)
-                    };
-                    let verb = if facts.incidents.iter().any(is_stop) { "returns" } else { "acknowledges" };
+                    let verb = if facts.is_given_back(lease) { "returns" } else { "acknowledges" };
                     (EventKind::Released, Tone::Plain, format!("{worker} {verb} {lock}"))
                 }
                 // An expired DynamoDB item still belongs to its holder until another worker takes

@@ -102,8 +102,11 @@ impl<'a> Line<'a> {
         }
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
         let mut parts: Vec<Phrase> = self.cause(is_clock).into_iter().collect();
-        let of_leader =
-            self.unconfirmed_leader().or_else(|| self.inherited_lock()).or_else(|| self.saved_by_restart());
+        let of_leader = self
+            .unconfirmed_leader()
+            .or_else(|| self.uncommitted_request())
+            .or_else(|| self.inherited_lock())
+            .or_else(|| self.saved_by_restart());
         match of_leader.or_else(|| self.unread_clock()) {
             Some(safeguard) => parts.push(safeguard),
             None => parts.extend(self.course().into_iter().flatten()),

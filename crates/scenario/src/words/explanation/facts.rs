@@ -1,12 +1,12 @@
 //! States the event of a step.
 
 use document::text::{join_words, possessive, rounded_length};
-use kernel::{ProcessId, SimTime};
+use kernel::{ProcessId, SimTime, Span};
 
 use super::Narrator;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
-use crate::explain::steps::{Event, Fact, Gap};
+use crate::explain::steps::{Event, Fact, Gap, TokenFate};
 use crate::judge::assessment::NOTABLE_IDLE;
 use crate::judge::facts::{
     Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write,
@@ -18,6 +18,9 @@ use crate::words::phrases::{
 use crate::words::sentence::Phrase;
 use crate::words::terms::service_name;
 use crate::world::topology::Group;
+
+/// Time from which on the start of a worker's bar is apart from that of its lease. In a short run, less suffices.
+const VISIBLE_DELAY: Span = Span::from_millis(250);
 
 impl Narrator<'_> {
     pub(super) fn fact(self, fact: &Fact<'_>) -> Phrase {
@@ -39,16 +42,19 @@ impl Narrator<'_> {
             }
             Event::NewLeader(leader) => by(self.new_leader(leader)),
             Event::LeaderLeaseValid => by(format!("still trusted its leader lease at {at}")),
-            Event::NeverCommitted { worker, copies, replaced } => {
-                let servers = scenario.lock.nodes().len();
-                let end = replaced.map_or("was never committed".to_owned(), |at| {
-                    format!("was replaced at {}", instant(at))
-                });
-                by(format!(
-                    "stored {} request at {at}, but the entry reached {copies} of {servers} servers and {end}",
-                    owner(worker)
-                ))
-            }
+            Event::NeverCommitted { worker, copies } => by(format!(
+                "stored {} request at {at}, but the entry reached {copies} of {} servers and was never committed",
+                owner(worker),
+                scenario.lock.nodes().len()
+            )),
+            Event::EntryReplaced(worker) => by(format!(
+                "replaced {} entry at {at}, because the new leader's log lacked it",
+                owner(worker)
+            )),
+            Event::VotesMissing { reached } => by(format!(
+                "asked for votes at {at}, but could reach only {reached} of {} servers",
+                scenario.lock.nodes().len()
+            )),
             Event::RefusedVote { candidate, worker } => {
                 let (candidate, entry) =
                     (topology.name(candidate), worker.map_or("its last".to_owned(), owner));
@@ -58,7 +64,11 @@ impl Narrator<'_> {
             }
             Event::NoLock => Phrase::words("no lock keeps the workers apart"),
             Event::NoToken => Phrase::words(format!("this lock gives no token for the fence of {name}")),
-            Event::Acquired(lease) => by(self.acquired(lease, &format!("at {at}"))),
+            Event::Acquired(lease) => {
+                let mut earlier = facts.beliefs.iter().take_while(|hold| hold.from < lease.granted);
+                let has_held = earlier.any(|hold| hold.worker == lease.worker && hold.lock == lease.lock);
+                by(self.acquired(lease, &format!("{}at {at}", if has_held { "again " } else { "" })))
+            }
             Event::AssumedLock => by(format!("assumed at {at} that it held the lock, without a grant")),
             Event::Succeeded { before, next } => {
                 let when = if before.worker == next.worker {
@@ -70,7 +80,12 @@ impl Narrator<'_> {
                 };
                 by(self.acquired(next, &when))
             }
-            Event::LateGrant => by(format!("got the lock only at {at}{}", self.after_late_release(fact.at))),
+            Event::LateGrant => {
+                let lease =
+                    facts.leases.iter().find(|one| (one.worker, one.granted) == (fact.process, fact.at));
+                let news = lease.map(|lease| self.late_news(lease)).unwrap_or_default();
+                by(format!("got the lock only at {at}{}{news}", self.after_late_release(fact.at)))
+            }
             Event::NeverGranted { lock, still_waits } => {
                 let result = if still_waits { "was still waiting at the end" } else { "never got it" };
                 by(format!("asked for {} at {at}, and {result}", lock_name(scenario, lock)))
@@ -100,7 +115,8 @@ impl Narrator<'_> {
                 by(format!("released the lock at {at}{}", early.unwrap_or_default()))
             }
             Event::ReleaseFailed { was_down } => {
-                let release = if is_queue(scenario) { "acknowledgement" } else { "release" };
+                let release =
+                    if is_queue(scenario) && !self.has_given_back() { "acknowledgement" } else { "release" };
                 let why = if was_down {
                     format!(" while {} was down", service_name(&scenario.lock))
                 } else {
@@ -221,10 +237,20 @@ impl Narrator<'_> {
             Event::EntryExpired(entry) => {
                 Phrase::of(name, format!("{} expired at {at}", facts.entry_noun(entry, topology)))
             }
-            Event::AcceptedAlone(writer) => by(format!(
-                "stored {} entry at {at}, but a majority had promised a newer epoch",
-                owner(writer)
-            )),
+            Event::AcceptedAlone(writer) => {
+                // The first node has the name of the whole journal.
+                let is_journal =
+                    topology.journal_of(fact.process).is_some_and(|(journal, _)| journal == fact.process);
+                let node = if is_journal {
+                    Phrase::words(format!("one node of {name} "))
+                } else {
+                    by(String::new())
+                };
+                node.then(&format!(
+                    "stored {} entry at {at}, but a majority had promised a newer epoch",
+                    owner(writer)
+                ))
+            }
             Event::Recovered(writer) => by(format!("recovered {} unfinished write at {at}", owner(writer))),
             Event::RolledBack(why) => Phrase::of(name, format!("transaction was rolled back at {at}: {why}")),
             Event::HeldBack(why) => by(format!("held back at {at}: {why}")),
@@ -242,7 +268,10 @@ impl Narrator<'_> {
     }
 
     /// Returns the words for an election or a promotion after the name of the server.
-    fn new_leader(self, NewLeader { term, is_elected, deposed, fate, vacancy }: NewLeader<'_>) -> String {
+    fn new_leader(
+        self,
+        NewLeader { term, is_elected, deposed, fate, vacancy, lacks_renewals }: NewLeader<'_>,
+    ) -> String {
         let mut text = format!("became {} at {}", leader_role(self.run.topology), instant(term.from));
         if is_elected {
             let servers = self.run.scenario.lock.nodes().len();
@@ -250,6 +279,7 @@ impl Narrator<'_> {
         }
         let holder = possessive(self.run.subject.worker.map_or("", |worker| self.run.name(worker)));
         text += &match (fate, vacancy) {
+            _ if lacks_renewals => format!(", with a copy of {holder} lease that lacked its last renewals"),
             (Some(LeaseFate::Restarted), _) => {
                 format!(", and restarted {holder} lease{}", restart_extra(self.run.scenario))
             }
@@ -282,9 +312,36 @@ impl Narrator<'_> {
         if is_queue(self.run.scenario) {
             format!("received {lock} {when}")
         } else if lease.is_known_to_holder() {
-            format!("acquired {lock} {when}")
+            format!("acquired {lock} {when}{}", self.late_news(lease))
         } else {
             format!("was granted {lock} {when}, but never used that grant")
+        }
+    }
+
+    /// Says when a worker learned of its grant, if that was visibly later. Begins with a comma, unless it is empty.
+    fn late_news(self, lease: &Lease) -> String {
+        let least = VISIBLE_DELAY.min(self.run.scenario.duration.0.scaled(1, 100));
+        match lease.beliefs.first().map(|first| self.run.facts.beliefs[*first].from) {
+            Some(learned) if learned.since(lease.granted) > least => {
+                format!(", but learned of it only at {}", instant(learned))
+            }
+            Some(_) | None => String::new(),
+        }
+    }
+
+    pub(super) fn token_fate(self, fate: TokenFate) -> String {
+        match fate {
+            TokenFate::Unused(token) => format!("Token {token} went to that grant."),
+            TokenFate::EndOfLease { token, holder } => {
+                format!("Token {token} went to the end of {} lease.", possessive(self.run.name(holder)))
+            }
+            TokenFate::Jump { after, before } => format!("The token jumped from {after} to {before}."),
+            TokenFate::OtherChanges { after, before } if before == after + 2 => {
+                format!("Token {} went to another entry of the log.", after + 1)
+            }
+            TokenFate::OtherChanges { after, before } => {
+                format!("Tokens {} to {} went to other entries of the log.", after + 1, before - 1)
+            }
         }
     }
 
@@ -325,6 +382,10 @@ impl Narrator<'_> {
             .any(|block| self.run.kind(block).is_crash() && self.run.affects_group(block, Group::LockService))
     }
 
+    fn has_given_back(self) -> bool {
+        self.run.subject.lease.is_some_and(|lease| self.run.facts.is_given_back(lease))
+    }
+
     /// Says how the lease of a worker ended, without the time.
     pub(super) fn ending(self, worker: ProcessId, ending: Ending) -> Phrase {
         let (name, is_queue) = (self.run.name(worker), is_queue(self.run.scenario));
@@ -332,6 +393,9 @@ impl Narrator<'_> {
         match ending {
             Ending::Expired if is_queue => Phrase::of(name, "delivery timed out"),
             Ending::Expired => Phrase::of(name, "lease expired"),
+            Ending::Released if is_queue && self.has_given_back() => {
+                Phrase::by(name, "gave the message back")
+            }
             Ending::Released if is_queue => Phrase::by(name, "acknowledged the message"),
             Ending::Released => Phrase::by(name, "released the lock"),
             Ending::Replaced if self.run.topology.tokens_are_terms => {

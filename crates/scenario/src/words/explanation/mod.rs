@@ -16,7 +16,7 @@ use super::wait::WaitWords;
 use crate::explain::Explainer;
 use crate::explain::account::Account;
 use crate::explain::candidates::Candidate;
-use crate::explain::steps::{Event, Step, StepSubject};
+use crate::explain::steps::{Event, LogEvent, Step, StepSubject};
 use crate::judge::assessment::{Assessor, Finding};
 use crate::judge::facts::Clocks;
 
@@ -58,7 +58,10 @@ impl<'a> Narrator<'a> {
         let delay = step.delay.map(|(idle, reason)| WaitWords { run: self.run.assessor, idle }.text(reason));
         let before = step.gap.map(|gap| self.gap(gap)).or(delay).map(|text| format!("Before that, {text}."));
         let total = step.group.as_ref().and_then(|group| writes::total(self.run, group, step.fact.process));
-        let sentences = [Some(joined.sentence()), self.crash_in_pause(step), before, total];
+        let commit = matches!(step.log_event, Some(LogEvent::Committed { .. }))
+            .then(|| "Only then had a majority confirmed its entry.".to_owned());
+        let token = step.token.map(|fate| self.token_fate(fate));
+        let sentences = [Some(joined.sentence()), self.crash_in_pause(step), before, token.or(commit), total];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 

@@ -49,7 +49,7 @@ impl<'a> Assessor<'a> {
         } else {
             // Without a store that judges it, the sentence about the data has this.
             let is_untold = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
-            is_untold.then(|| "Two workers worked at once.".to_owned())
+            (is_untold && !self.only_waited_beside_holder()).then(|| "Two workers worked at once.".to_owned())
         };
         sentences.into_iter().flatten().chain(at_once).collect::<Vec<_>>().join(" ")
     }
@@ -264,7 +264,11 @@ impl<'a> Assessor<'a> {
         } else {
             "With the assumed values, nobody"
         };
-        format!("{subject} worked for {length}")
+        let exception = match self.writes_during(idle) {
+            0 => String::new(),
+            writes => format!(", apart from {}", plural(writes, "write", "writes")),
+        };
+        format!("{subject} worked for {length}{exception}")
     }
 
     /// Returns true if the work also rested for a notable time before or after a wait, while no worker wanted the lock.

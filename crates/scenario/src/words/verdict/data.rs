@@ -88,6 +88,10 @@ impl Assessor<'_> {
     }
 
     pub(super) fn concurrent_work(&self) -> String {
+        if self.only_waited_beside_holder() {
+            let length = rounded_length(self.verdict.concurrent_work);
+            return format!("For {length}, two workers acted as the holder, but one only waited");
+        }
         let how =
             if self.activity.topology.shape == Shape::NoService { "at once" } else { "under the same lock" };
         format!("Two workers worked {how} for {}", rounded_length(self.verdict.concurrent_work))

@@ -18,7 +18,10 @@ pub(crate) fn longer_run(own: Assessment, longer: &Judged) -> String {
         (_, Availability::Stuck) if is_worse => &idle,
         (Data::Intact, _) if own.data == Data::Open => "the run leaves the data intact",
         _ if is_worse => "a holder loses the lock",
-        _ if own.unsettled.is_none() => "the wait ends, and the work goes on",
+        // With the length of that run, the wait would seem to last until its end.
+        _ if own.unsettled.is_none() => {
+            return "In a longer run, the wait ends, and the work goes on.".to_owned();
+        }
         _ => "nothing else goes wrong",
     };
     format!("If continued to {}, {result}.", rounded_length(end.since(SimTime::ZERO)))

@@ -7,8 +7,10 @@ use kernel::{InputKind, Mono, RecordKind, SimTime};
 use locks::{ClockReading, Server};
 
 use super::{ElectionEvent, MarkSubject, Marks};
+use crate::explain::steps::LogEvent;
 use crate::judge::facts::{Clocks, LeaderTerm, StaleRead};
-use crate::present::system::{Message, vote_behind};
+use crate::judge::peers::PeerMessage;
+use crate::present::system::{Message, sent_between, vote_behind};
 
 impl Marks<'_> {
     /// Marks the election that is a step, or else the first one in the range.
@@ -34,6 +36,24 @@ impl Marks<'_> {
             && let Some((from, until)) = self.last_leader_lease(previous, term.from)
         {
             self.add(from, previous.process, MarkSubject::LeaderLease { until });
+        }
+    }
+
+    /// Adds the vote that a step's server refuses, and the requests of a step's candidate that reach nobody.
+    pub(super) fn failed_votes(&mut self) {
+        let run = self.run;
+        for step in &run.focus.steps {
+            if let Some(LogEvent::Lacked { vote, .. }) = step.log_event {
+                self.messages.extend(Message::deciding(run, vote));
+            }
+            if let Some(reached) = step.missing_majority {
+                self.add(step.at, step.process, MarkSubject::VotesMissing { reached });
+                let requests = sent_between(run, step.at, step.at).filter(|(_, record)| {
+                    record.process == step.process
+                        && matches!(PeerMessage::of(record), Some(PeerMessage::VoteRequest { .. }))
+                });
+                self.messages.extend(requests.filter_map(|(id, _)| Message::deciding(run, id)));
+            }
         }
     }
 

@@ -1,7 +1,8 @@
 //! Marks for the way in which a holder lost its lock, and for what it did afterwards.
 
+use actors::types::{Msg, SimTypes};
 use document::model::Availability;
-use kernel::SimTime;
+use kernel::{ProcessId, Record, RecordKind, SimTime};
 
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
 use crate::explain::wait::{Part, Reason, lock_delays};
@@ -10,6 +11,7 @@ use crate::judge::facts::{
     Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind,
 };
 use crate::present::focus::{FocusStep, StepSubject};
+use crate::present::system::{Message, sent_between};
 
 fn end_of(belief: &Belief) -> SimTime {
     belief.ended.map_or(SimTime::NEVER, |(at, _)| at)
@@ -78,7 +80,22 @@ impl Marks<'_> {
         };
         if let Some(failed) = self.first_incident(belief, &is_failure) {
             self.add_incident(failed, IncidentRole::RenewalFailed);
+            self.lost_renewal(belief.worker, *unrenewed.start(), self.run.facts.incidents[failed].at);
         }
+    }
+
+    /// Adds the first request of a worker to the lock service that is lost between two instants, or the answer that is.
+    fn lost_renewal(&mut self, worker: ProcessId, from: SimTime, until: SimTime) {
+        let (run, topology) = (self.run, &self.run.topology);
+        let is_of_worker = |record: &Record<SimTypes>| match record.what {
+            RecordKind::Sent { to, msg: Msg::Lock(_), .. } => {
+                [record.process, to].map(|end| topology.lock_owner(end)).contains(&worker)
+            }
+            _ => false,
+        };
+        let own = sent_between(run, from, until).filter(|(_, record)| is_of_worker(record));
+        let lost = own.filter_map(|(id, _)| Message::deciding(run, id)).find(|message| message.is_lost);
+        self.messages.extend(lost);
     }
 
     /// Adds how many candidates the end of a lease woke, if a step says so.

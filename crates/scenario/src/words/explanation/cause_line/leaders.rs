@@ -9,7 +9,7 @@ use crate::explain::Explainer;
 use crate::explain::leaders::commits_by_majority;
 use crate::explain::outcome::Outcome;
 use crate::explain::roles::FaultRole;
-use crate::explain::steps::new_leader_in;
+use crate::explain::steps::{Event, new_leader_in};
 use crate::judge::assessment::Finding;
 use crate::judge::facts::{Block, DeadlineBy, Ending, Lease, LeaseFate, Loss, Write};
 use crate::judge::verdict::{LostBy, regressions, valid_rejections};
@@ -131,6 +131,23 @@ impl Line<'_> {
         let defeats_fence = write.fence == Some(token) && self.run.has_written_before(next, write);
         (is_reissued && defeats_fence).then(|| {
             loss.clone().then(&format!(", so it issued token {token} again, which defeats the fence"))
+        })
+    }
+
+    /// Says why a request did not lead to a grant in a calm run.
+    pub(super) fn uncommitted_request(&self) -> Option<Phrase> {
+        let run = self.run;
+        let Event::NeverCommitted { worker, .. } =
+            self.fact(|event| matches!(event, Event::NeverCommitted { .. }))?.event
+        else {
+            return None;
+        };
+        let is_calm = run.finding == Finding::Nothing && run.loss().is_none();
+        let owner = possessive(run.name(worker));
+        is_calm.then(|| {
+            Phrase::words(format!(
+                "the new leader lacked {owner} request, which was never committed and so was no grant"
+            ))
         })
     }
 
