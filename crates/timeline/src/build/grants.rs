@@ -100,6 +100,13 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
             && lease.end(scene.end).is_none()
             && !builder.is_after_until(last.set)
     };
+    let unused = lease.token.filter(|_| lease.beliefs.is_empty() && scene.until.is_none());
+    if let Some(token) = unused.map(|token| scene.terms.token(token)) {
+        let texts =
+            [&*format!("{short}: token {token}, never used"), &format!("{token}: never used"), "unused"];
+        builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+        return;
+    }
     let long = match &lease.deadlines[..] {
         _ if copies > 0 => format!("{short}: {} of {servers} keys", copies.min(servers)),
         [] => format!("{short}, no expiry"),
@@ -122,7 +129,7 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
 }
 
 /// Returns the time by which a server's clock has cut a lease short.
-fn expired_early(scene: &Scene<'_>, lease: &Lease) -> Option<Span> {
+pub(super) fn expired_early(scene: &Scene<'_>, lease: &Lease) -> Option<Span> {
     scene.marks().iter().find_map(|mark| {
         let MarkSubject::Lease(index, LeaseEvent::ExpiredEarly { by }) = mark.subject else { return None };
         (scene.facts.leases[index].record == lease.record).then_some(by)

@@ -1,16 +1,16 @@
-//! Layout of messages as arrows from their sending to their arrival. The deciding ones appear at every scale, and the
-//! others where they have room.
+//! Layout of messages as arrows from their sending to their arrival. The deciding ones appear at every scale. The other
+//! messages of the steps need room, and all remaining ones also every detail or a zoom.
 
 use document::text::possessive;
 use kernel::ProcessId;
-use scenario::system::{Message, Prominence, Topic, messages_between};
+use scenario::system::{Message, Prominence, Topic, messages_between, messages_of_steps};
 use scenario::{Group, Run};
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::geometry::between;
 use crate::model::protocol::CHIP_HEIGHT;
 use crate::model::{Arrow, Detail, FaultFamily, Hue, LabelStyle, MessageArrow, Point, Rect};
-use crate::placement::{HALF_LINE, Obstacle, REQUIRED, beside};
+use crate::placement::{HALF_LINE, Obstacle, REQUIRED, at_start, beside};
 
 /// Mean distance between arrows below which they cannot be told apart.
 const SPACING_MIN: f64 = 3.5;
@@ -18,6 +18,8 @@ const SPACING_MIN: f64 = 3.5;
 const STEEP: f64 = 12.0;
 /// Distance from a bar to the cross of a lost message.
 const BEFORE_BAR: f64 = 2.0;
+/// Half the width of that cross.
+const CROSS: f64 = 4.0;
 
 pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: Option<&Run>) {
     let deciding = builder.scene.focus.map_or(&[][..], |focus| &focus.messages);
@@ -28,17 +30,27 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: Option<&Run>) {
     for message in messages {
         let Some(arrow) = arrow(builder, message) else { continue };
         if message.prominence >= Prominence::Strong {
-            let is_in_bar = message.topic == Topic::Election && !builder.has_logs();
-            let obstacle = if is_in_bar { Obstacle::Solid } else { Obstacle::Line };
-            builder.space.occupy_line(obstacle, arrow.line.from, arrow.line.to);
+            builder.space.occupy_line(obstacle_of(builder, &message), arrow.line.from, arrow.line.to);
+            if message.is_lost {
+                builder.space.occupy(Obstacle::Solid, Rect::around(arrow.line.to, CROSS));
+            }
         }
-        if let Some(run) = run
-            && builder.has_logs()
-        {
+        if let Some(run) = run {
             label_refusal(builder, run, &arrow);
             label_grant(builder, run, &arrow);
         }
+        label_lost_answer(builder, &arrow);
         builder.servers.protocol.arrows.push(arrow);
+    }
+}
+
+/// Returns how much a strong message is in the way of labels.
+fn obstacle_of(builder: &LayoutBuilder<'_>, message: &Message) -> Obstacle {
+    match message.topic {
+        // The vote ends within a bar.
+        Topic::Election if message.is_answer && !builder.has_logs() => Obstacle::Solid,
+        Topic::Request if message.prominence == Prominence::Deciding => Obstacle::Arrow,
+        _ => Obstacle::Line,
     }
 }
 
@@ -47,6 +59,10 @@ fn with_room(builder: &LayoutBuilder<'_>, run: &Run) -> Vec<Message> {
     let (room, scale) = (builder.lanes.message_room, builder.layout.scale);
     if !room.between_servers && !room.of_workers {
         return Vec::new();
+    }
+    if !builder.shows_whole_protocol() {
+        let has_steps = !builder.scene.steps().is_empty();
+        return if room.between_servers && has_steps { messages_of_steps(run) } else { Vec::new() };
     }
     let width = builder.layout.plot.w;
     let mut messages =
@@ -125,6 +141,9 @@ fn arrow(builder: &LayoutBuilder<'_>, message: Message) -> Option<Arrow> {
 
 /// Says which entry a candidate lacks, beside the first answer that refuses it.
 fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, line, hue, .. }: &Arrow) {
+    if !message.is_refusal {
+        return;
+    }
     let Some(entry) = message.missing_entry(run) else { return };
     let mut earlier = builder.servers.protocol.arrows.iter().map(|arrow| arrow.message);
     if earlier.any(|other| other.to == message.to && other.missing_entry(run).is_some()) {
@@ -136,12 +155,19 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
     let candidate = run.name(message.to);
     let lack = format!("{candidate} lacks {owner} entry");
     let texts = [&*format!("refuses its vote: {lack}"), &format!("no vote: {lack}")];
-    builder.label_event(line.from.x, builder.server_bar(&lane, 0.0, 0.0), hue, REQUIRED, &texts);
+    let event = builder.server_bar(&lane, line.from.x, line.from.x);
+    if builder.has_logs() {
+        builder.label_event(event, hue, REQUIRED, &texts);
+    } else {
+        let rest = Rect { w: builder.layout.plot.right() - event.x, ..event };
+        builder.label(hue, 1).texts(LabelStyle::LeaderTerm, &texts, &|width| at_start(rest, width));
+    }
 }
 
 /// Names the first answer that leaves with the commit of its grant.
 fn label_grant(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, line, hue, .. }: &Arrow) {
-    let first_commit = builder.servers.protocol.commits.iter().find(|mark| mark.is_strong);
+    let first_commit =
+        builder.servers.protocol.commits.iter().map(|(mark, _)| mark).find(|mark| mark.is_strong);
     let Some(commit) = first_commit.map(|mark| &run.logs().commits[mark.commit]) else { return };
     let is_grant = message.topic == Topic::Request && message.prominence == Prominence::Strong;
     if !is_grant || (message.from, message.sent) != (commit.leader, commit.at) {
@@ -151,4 +177,22 @@ fn label_grant(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, lin
     builder.label(hue, 1).texts(LabelStyle::ByBar, &["only now: granted", "granted"], &|width| {
         beside(near_worker, width).into_iter().rev().collect()
     });
+}
+
+/// Says that a renewal has reached the service, and only its answer is lost.
+fn label_lost_answer(builder: &mut LayoutBuilder<'_>, &Arrow { message, line, hue, .. }: &Arrow) {
+    let is_deciding = (message.topic, message.prominence) == (Topic::Request, Prominence::Deciding);
+    if is_deciding && message.is_answer && message.is_lost {
+        let heights = [line.to.y - HALF_LINE, between(line.from.y, line.to.y, 0.5), line.from.y + HALF_LINE];
+        builder.label(hue, 1).texts(
+            LabelStyle::ByBar,
+            &["renewed, but the answer is lost", "answer lost"],
+            &|width| {
+                heights
+                    .iter()
+                    .flat_map(|y| beside(Rect::around(Point { y: *y, ..line.to }, 3.0), width))
+                    .collect()
+            },
+        );
+    }
 }

@@ -29,6 +29,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             MarkSubject::Election(term, ElectionEvent::DecidingVote) => {
                 vote(builder, &facts.leader_terms[term], mark);
             }
+            MarkSubject::VotesMissing { reached } => missing_votes(builder, mark, reached),
             MarkSubject::LeaderLease { until } => leader_lease(builder, mark, until),
             _ => {}
         }
@@ -83,6 +84,20 @@ fn leader_lease(builder: &mut LayoutBuilder<'_>, start: &FocusMark, until: SimTi
     );
 }
 
+fn missing_votes(builder: &mut LayoutBuilder<'_>, mark: &FocusMark, reached: usize) {
+    let Some(((_, lane), x)) = builder.lane(mark.process).zip(builder.x(mark.at)) else { return };
+    let start = builder.server_bar(&lane, x, x).centre();
+    let Some(bar) = builder.layout.candidates.iter().map(|bar| bar.rect).rfind(|bar| bar.contains(start))
+    else {
+        return;
+    };
+    let counted = format!("{reached} of {}", builder.scene.topology.group(Group::LockService).count());
+    let texts =
+        [&*format!("asks for votes, but reaches only {counted}"), &format!("only {counted} votes"), &counted];
+    let label = BarLabel { priority: 1, positions: inside, ..label_from_start(FaultFamily::Crash.hue()) };
+    builder.label_bar(bar, label, &texts);
+}
+
 fn vote(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, mark: &FocusMark) {
     if builder.lane(term.process).is_none() || builder.x(term.from).is_none() {
         return;
@@ -94,7 +109,7 @@ fn vote(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, mark: &FocusMark) {
     let texts = [&*format!("{short}: {} of {servers}", servers / 2 + 1), &short, "votes"];
     let hue = FaultFamily::Crash.hue();
     if builder.has_logs() {
-        builder.label_event(after.x, after, hue, 1, &texts);
+        builder.label_event(Rect { w: 0.0, ..after }, hue, 1, &texts);
     } else {
         builder.label_bar(after, label_from_start(hue), &texts);
     }

@@ -2,7 +2,7 @@
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::protocol::CHIP_HEIGHT;
-use crate::model::{Hue, LabelStyle, Lane, Point, Rect, StepBadge};
+use crate::model::{Detail, Hue, LabelStyle, Lane, Point, Rect, StepBadge};
 use crate::placement::{HALF_LINE, INSET};
 
 /// Height of a bar on which chips lie.
@@ -26,6 +26,14 @@ impl LayoutBuilder<'_> {
         self.lanes.message_room.between_servers
     }
 
+    /// Returns true if the picture has all entries and messages, and not only those of its steps: with every detail, or
+    /// in a view that is at most half as long as the focus.
+    pub(super) fn shows_whole_protocol(&self) -> bool {
+        let view = self.layout.scale.to().since(self.layout.scale.from());
+        let is_zoomed_in = self.scene.focus.is_some_and(|focus| view.times(2) <= focus.to.since(focus.from));
+        self.scene.detail == Detail::All || is_zoomed_in
+    }
+
     /// Returns the area of a bar in a server's lane.
     pub(super) fn server_bar(&self, lane: &Lane, x0: f64, x1: f64) -> Rect {
         if self.has_logs() {
@@ -46,10 +54,10 @@ impl LayoutBuilder<'_> {
         self.label(label.hue, label.priority).texts(style, texts, &|width| (label.positions)(area, width));
     }
 
-    /// Labels an event at `x` on a thin bar, above or below it.
-    pub(super) fn label_event(&mut self, x: f64, bar: Rect, hue: Hue, priority: u8, texts: &[&str]) {
-        let above = row_above(bar).centre().y;
-        let below = 2.0 * bar.centre().y - above;
+    /// Labels an event on a thin bar, above or below it. The event is in the middle of its `area`.
+    pub(super) fn label_event(&mut self, area: Rect, hue: Hue, priority: u8, texts: &[&str]) {
+        let (x, above) = (area.centre().x, row_above(area).centre().y);
+        let below = 2.0 * area.centre().y - above;
         self.label(hue, priority).texts(LabelStyle::ByBar, texts, &|width| {
             let rows =
                 |near: f64, far: f64| [above, below].map(|y| [near, far].map(|x| Point { x, y })).concat();

@@ -1,11 +1,12 @@
 //! Layout of the distance between a holder's stop time and the deadline of its lease, while the
 //! clock of the holder or of the server is wrong.
 
-use document::text::rounded_length;
+use document::text::{possessive, rounded_length};
 use kernel::{HostId, ProcessId, SimTime};
 use scenario::facts::{Belief, Deadline, Ending, Lease, Stop};
 
 use crate::build::builder::LayoutBuilder;
+use crate::build::grants::expired_early;
 use crate::lanes::rows::skewed_host;
 use crate::model::{Detail, LabelStyle, Point, Rect, Scene, SkewGap};
 use crate::placement::{HALF_LINE, inside};
@@ -64,6 +65,10 @@ fn affected<'a>(
     (is_finite && (is_skewed(belief.worker) || is_skewed(deadline.server))).then_some((stop, deadline))
 }
 
+fn rounded(at: SimTime) -> String {
+    rounded_length(at.since(SimTime::ZERO))
+}
+
 fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: SimTime) {
     let is_late = stop > deadline;
     // A late stop time does harm only if the lease has ended before it.
@@ -77,7 +82,10 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
         Some((at, ending)) if is_late && ending != Ending::Released => deadline.min(at),
         Some(_) | None => deadline,
     };
-    let (first, second) = (stop.min(deadline), stop.max(deadline));
+    // The label of an early expiry counts to the time at which the lease was due, which can be after the stop time.
+    let early = expired_early(builder.scene, lease).filter(|_| is_late);
+    let due = early.map(|early| deadline + early).filter(|due| rounded(*due) != rounded(stop));
+    let (first, second) = (stop.min(deadline), due.unwrap_or(stop.max(deadline)));
     let (Some((index, lane)), Some(&lock), Some((x0, x1))) =
         (builder.lane(lease.worker), builder.lock_lane(&lease.lock), builder.x_range(first, second))
     else {
@@ -94,9 +102,10 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
         return;
     }
     let name = builder.scene.topology.name(lease.worker);
-    // A length would compete with that by which the lease has ended early, which counts to another instant.
-    let (long, short) = if is_late {
-        let until = rounded_length(stop.since(SimTime::ZERO));
+    let (long, short) = if let Some(due) = due.map(rounded) {
+        (format!("{} lease was to last until {due}", possessive(name)), format!("due at {due}"))
+    } else if is_late {
+        let until = rounded(stop);
         (format!("{name} expected to hold it until {until}"), format!("expected until {until}"))
     } else {
         let length = rounded_length(second.since(first));

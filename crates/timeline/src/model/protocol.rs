@@ -74,6 +74,8 @@ pub struct Chip {
     pub is_strong: bool,
     /// True if no entry is ever committed.
     pub is_hollow: bool,
+    /// True if the entry is committed when the server stores it. The chip is then filled, and has its token.
+    pub is_committed: bool,
 }
 
 /// The instant at which a leader commits entries.
@@ -87,11 +89,13 @@ pub struct CommitMark {
     pub hue: Hue,
     /// True if an entry decides a grant.
     pub is_strong: bool,
+    pub(crate) width: f64,
 }
 
 impl CommitMark {
     pub fn area(&self) -> Rect {
-        Rect::around(self.centre, if self.is_strong { CHIP_HEIGHT / 2.0 } else { 4.0 })
+        let height = if self.is_strong { CHIP_HEIGHT } else { self.width };
+        Rect::around(self.centre, 0.0).grown(self.width / 2.0, height / 2.0)
     }
 }
 
@@ -100,7 +104,8 @@ pub(crate) struct ProtocolItems {
     /// From the faintest to the strongest.
     pub(crate) arrows: Vec<Arrow>,
     pub(crate) chips: Vec<Chip>,
-    pub(crate) commits: Vec<CommitMark>,
+    /// Each with its text, which is empty if there is no room for it.
+    pub(crate) commits: Vec<(CommitMark, String)>,
     /// Lines from the chip of an entry to the place at which its server replaces it.
     pub(crate) replacements: Vec<(Point, Point, Hue)>,
 }
@@ -119,6 +124,10 @@ impl Layout {
     }
 
     pub fn commit_marks(&self) -> impl Iterator<Item = &CommitMark> {
+        self.commits_with_texts().map(|(mark, _)| mark)
+    }
+
+    pub(crate) fn commits_with_texts(&self) -> impl Iterator<Item = &(CommitMark, String)> {
         self.protocol().flat_map(|items| &items.commits)
     }
 
@@ -129,18 +138,17 @@ impl Layout {
 
     /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
     pub fn copies(&self) -> impl Iterator<Item = &MessageArrow> {
-        self.deciding(Topic::Replication)
+        self.deciding(Topic::Replication).map(|arrow| &arrow.line)
     }
 
     /// Returns the arrows of the votes that complete a majority.
     pub fn deciding_votes(&self) -> impl Iterator<Item = &MessageArrow> {
-        self.deciding(Topic::Election)
+        let votes = self.deciding(Topic::Election).filter(|arrow| arrow.message.is_answer);
+        votes.filter(|arrow| !arrow.message.is_refusal).map(|arrow| &arrow.line)
     }
 
-    fn deciding(&self, topic: Topic) -> impl Iterator<Item = &MessageArrow> {
+    fn deciding(&self, topic: Topic) -> impl Iterator<Item = &Arrow> {
         let wanted = (topic, Prominence::Deciding);
-        let arrows =
-            self.arrows().filter(move |arrow| (arrow.message.topic, arrow.message.prominence) == wanted);
-        arrows.map(|arrow| &arrow.line)
+        self.arrows().filter(move |arrow| (arrow.message.topic, arrow.message.prominence) == wanted)
     }
 }

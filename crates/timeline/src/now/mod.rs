@@ -13,7 +13,7 @@ mod stores;
 mod workers;
 
 use kernel::ProcessId;
-use scenario::system::SystemView;
+use scenario::system::{LogTable, SystemView};
 
 use self::sheet::{Figure, Font, Sheet};
 use crate::model::{Hue, Point, Rect};
@@ -56,14 +56,33 @@ const MARGIN: f64 = 6.0;
 /// Height of a line of text.
 const LINE: f64 = 16.0;
 
-/// Computes the picture.
+/// Computes the picture, with the entries that the view has.
 pub fn layout(view: &SystemView, options: &NowOptions) -> NowLayout {
+    layout_with_logs(view, LogTable::of_view(view).as_ref(), options)
+}
+
+/// Computes the picture of the logs alone, with their heading.
+pub fn layout_of_logs(table: &LogTable, options: &NowOptions) -> NowLayout {
+    let mut sheet = Sheet::new(options);
+    let room = sheet.line();
+    sheet.text(room, Align::Left, Font { size: 13.0, ..Font::bold(Tint::Ink) }, &[&table.title()]);
+    logs::add(&mut sheet, table, true);
+    sheet.finish()
+}
+
+/// Computes the picture, with the [logs](scenario::system::log_table) of the same instant.
+pub fn layout_with_logs(view: &SystemView, logs: Option<&LogTable>, options: &NowOptions) -> NowLayout {
     let mut sheet = Sheet::new(options);
     if let Some(note) = &view.note {
         let room = sheet.line();
         sheet.text(room, Align::Left, Font::plain(Tint::InkSoft), &[note]);
     }
-    logs::add(&mut sheet, view);
+    // Each server of Redis shows its record instead.
+    if let Some(table) = logs.filter(|table| table.has_commits) {
+        logs::add(&mut sheet, table, false);
+        let room = sheet.line();
+        sheet.text(room, Align::Left, Font::plain(Tint::InkSoft), &["Rings: election timer, lease."]);
+    }
     servers::add(&mut sheet, view);
     workers::add(&mut sheet, view);
     stores::add(&mut sheet, view);

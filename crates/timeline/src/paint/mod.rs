@@ -29,6 +29,7 @@ pub use band::band;
 pub use flight::flight;
 pub(crate) use flight::{flight_line, flying_write};
 pub use pen::{Align, Pen, Text};
+pub(crate) use protocol::EntryStyle;
 pub use steps::highlight;
 pub use tint::{HUES, Tint};
 pub(crate) use words::Inscription;

@@ -4,7 +4,7 @@ use scenario::system::Prominence;
 
 use super::{Align, Pen, Text, Tint};
 use crate::model::protocol::CHIP_FONT;
-use crate::model::{Arrow, Chip, CommitMark, Layout, MessageArrow, Point};
+use crate::model::{Arrow, Chip, CommitMark, Hue, Layout, MessageArrow, Point, Rect};
 
 /// The appearance of messages of one prominence.
 #[derive(Clone, Copy)]
@@ -25,6 +25,7 @@ const DASHED_FROM: f64 = 7.0;
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
     for &(from, to, hue) in layout.protocol().flat_map(|items| &items.replacements) {
         pen.with_dashes(4.0, 3.0, |pen| pen.line(&[from, to], 2.0, Tint::of(hue)));
+        pen.lines(&cross(to, STRONG), 2.0, Tint::of(hue));
     }
     let is_hairline = |arrow: &&Arrow| arrow.message.prominence <= Prominence::Heartbeat;
     let mut hairlines = Vec::new();
@@ -42,7 +43,8 @@ pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
         pen.with_alpha(stroke.alpha, |pen| self::arrow(pen, arrow, stroke));
     }
     for mark in layout.commit_marks().filter(|mark| !mark.is_strong) {
-        commit(pen, mark);
+        pen.disc(mark.centre, mark.width / 2.0, Tint::Paper);
+        pen.ring(mark.centre, mark.width / 2.0 - 0.5, 1.0, Tint::of(mark.hue));
     }
 }
 
@@ -70,34 +72,48 @@ fn arrow(pen: &mut dyn Pen, arrow: &Arrow, stroke: Stroke) {
     }
 }
 
-pub(super) fn chip(pen: &mut dyn Pen, chip: &Chip) {
-    let (own, rect) = (Tint::of(chip.hue), &chip.rect);
-    let is_filled = chip.is_strong && !chip.is_hollow;
-    if chip.is_hollow {
-        pen.fill_round(rect, 3.0, Tint::Lane);
-        pen.stroke_round(rect, 3.0, if chip.is_strong { 1.5 } else { 0.75 }, own);
-    } else {
-        pen.fill_round(rect, 3.0, if is_filled { own } else { Tint::wash(chip.hue) });
-    }
-    if !chip.text.is_empty() {
-        pen.text(&Text {
-            text: &chip.text,
-            at: rect.centre(),
-            align: Align::Middle,
-            size: CHIP_FONT,
-            bold: chip.is_strong,
-            tint: if is_filled { Tint::OnHue } else { own },
-            halo: None,
-        });
+/// The colours of an entry, on the timeline and in the logs: an outline while it is only stored, and a fill from its commit on.
+#[derive(Clone, Copy)]
+pub(crate) struct EntryStyle {
+    pub(crate) fill: Tint,
+    pub(crate) outline: Option<Tint>,
+    pub(crate) ink: Tint,
+}
+
+impl EntryStyle {
+    /// `requester` is the colour of the worker that asks for a lock with the entry. Other entries are grey.
+    pub(crate) fn of(requester: Option<Hue>, is_committed: bool) -> Self {
+        match (requester.map(Tint::of), is_committed) {
+            (Some(own), true) => Self { fill: own, outline: None, ink: Tint::OnHue },
+            (Some(own), false) => Self { fill: Tint::Paper, outline: Some(own), ink: own },
+            (None, true) => Self { fill: Tint::Line, outline: None, ink: Tint::Ink },
+            (None, false) => Self { fill: Tint::Paper, outline: Some(Tint::InkSoft), ink: Tint::InkSoft },
+        }
     }
 }
 
-pub(super) fn commit(pen: &mut dyn Pen, mark: &CommitMark) {
-    let (radius, tint, Point { x, y }) = (mark.area().w / 2.0, Tint::of(mark.hue), mark.centre);
-    pen.disc(mark.centre, radius, Tint::Paper);
-    pen.ring(mark.centre, radius - 0.5, if mark.is_strong { 1.5 } else { 1.0 }, tint);
-    if mark.is_strong {
+fn entry(pen: &mut dyn Pen, rect: &Rect, text: &str, requester: Option<Hue>, is_committed: bool) {
+    let EntryStyle { fill, outline, ink } = EntryStyle::of(requester, is_committed);
+    pen.fill_round(rect, 3.0, fill);
+    if let Some(outline) = outline {
+        pen.stroke_round(rect, 3.0, 1.25, outline);
+    }
+    if !text.is_empty() {
+        let (at, bold) = (rect.centre(), requester.is_some());
+        pen.text(&Text { text, at, align: Align::Middle, size: CHIP_FONT, bold, tint: ink, halo: None });
+    }
+}
+
+pub(super) fn chip(pen: &mut dyn Pen, chip: &Chip) {
+    entry(pen, &chip.rect, &chip.text, chip.is_strong.then_some(chip.hue), chip.is_committed);
+}
+
+/// Draws the commit of a request. Without room for a text, it has a tick.
+pub(super) fn commit(pen: &mut dyn Pen, mark: &CommitMark, text: &str) {
+    entry(pen, &mark.area(), text, Some(mark.hue), true);
+    if text.is_empty() {
+        let Point { x, y } = mark.centre;
         let tick = [(-4.0, 0.0), (-1.0, 3.0), (4.0, -3.5)].map(|(dx, dy)| Point { x: x + dx, y: y + dy });
-        pen.line(&tick, 1.75, tint);
+        pen.line(&tick, 1.75, Tint::OnHue);
     }
 }

@@ -15,18 +15,19 @@ pub(crate) enum Inscription<'a> {
     Receipt(&'a Receipt),
     EmptyReceipt(&'a EmptyReceipt),
     Chip(&'a Chip),
-    Commit(&'a CommitMark),
+    Commit(&'a CommitMark, &'a str),
 }
 
 impl<'a> Inscription<'a> {
     pub(crate) fn all(layout: &'a Layout) -> impl Iterator<Item = Self> {
         let labels = layout.labels.iter().chain(layout.wait_labels());
+        let commits = layout.commits_with_texts().filter(|(mark, _)| mark.is_strong);
         layout
             .receipts()
             .map(Self::Receipt)
             .chain(layout.empty_receipts().map(Self::EmptyReceipt))
             .chain(layout.chips().map(Self::Chip))
-            .chain(layout.commit_marks().filter(|mark| mark.is_strong).map(Self::Commit))
+            .chain(commits.map(|(mark, text)| Self::Commit(mark, text)))
             .chain(layout.steps.iter().map(Self::Number))
             .chain(labels.map(Self::Label))
     }
@@ -38,7 +39,7 @@ impl<'a> Inscription<'a> {
             Self::Receipt(receipt) => layout.scale.x(receipt.items.until),
             Self::EmptyReceipt(receipt) => receipt.rect.right(),
             Self::Chip(chip) => chip.rect.centre().x,
-            Self::Commit(mark) => mark.centre.x,
+            Self::Commit(mark, _) => mark.centre.x,
             Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
         }
     }
@@ -49,7 +50,7 @@ impl<'a> Inscription<'a> {
             Self::Receipt(receipt) => receipts::receipt(pen, receipt),
             Self::EmptyReceipt(receipt) => receipts::empty(pen, receipt),
             Self::Chip(chip) => protocol::chip(pen, chip),
-            Self::Commit(mark) => protocol::commit(pen, mark),
+            Self::Commit(mark, text) => protocol::commit(pen, mark, text),
             Self::Label(each) => label(pen, layout, each),
         }
     }

@@ -45,6 +45,21 @@ impl FaultDrag {
         Some(Self { fault: planned.id.to_string(), part, from, until, horizon: run.horizon(), plus })
     }
 
+    /// Lets the dragged edge start where the `scale` shows it. A fault can reach beyond the view, or have no end.
+    #[must_use]
+    pub fn as_shown_by(self, scale: &Scale) -> Self {
+        match self.part {
+            BlockPart::End if self.until.unwrap_or(self.horizon) > scale.to() => {
+                Self { until: Some(scale.to()), ..self }
+            }
+            BlockPart::Start if self.from < scale.from() => {
+                let plus = self.plus.map(|plus| plus + scale.from().since(self.from));
+                Self { from: scale.from(), plus, ..self }
+            }
+            BlockPart::Start | BlockPart::End | BlockPart::Body => self,
+        }
+    }
+
     /// Returns the edits that move the part by `micros` from its original position, rounded to
     /// `drag_step`.
     pub fn moved(&self, micros: i64, drag_step: Span) -> Vec<Edit> {

@@ -11,7 +11,8 @@ use crate::build::bars::hold_texts;
 use crate::build::roles::role_texts;
 use crate::build::stores::verdict;
 use crate::build::write_labels::claim_text;
-use crate::model::{Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
+use crate::model::protocol::CHIP_HEIGHT;
+use crate::model::{BeliefState, Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
 
 /// Returns the tooltip of a mark: the time and a sentence.
 pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
@@ -43,9 +44,15 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
         return Some((format!("{}{again}", receipt.items.with_writer(scene)), receipt.rect));
     }
     let has_label = |bar: Rect| layout.labels.iter().any(|label| bar.contains(label.at));
-    if let Some(bar) = layout.roles().find(|bar| bar.rect.contains(point) && !has_label(bar.rect)) {
-        let server = layout.lane_name(scene.topology, layout.lanes[bar.lane].process);
-        return Some((format!("{server}: {}", role_texts(scene, bar.role)[0]), bar.rect));
+    // A bar with chips is too thin to point at.
+    let is_at = |bar: Rect| bar.at_least(CHIP_HEIGHT).contains(point) && !has_label(bar);
+    let roles = layout.roles().map(|bar| (bar.lane, bar.rect, role_texts(scene, bar.role)[0]));
+    let candidates = layout.candidates.iter().map(|bar| (bar.lane, bar.rect, "candidate, asks for votes"));
+    if let Some((lane, bar, role)) = candidates.chain(roles).find(|(_, bar, _)| is_at(*bar)) {
+        return Some((
+            format!("{}: {role}", layout.lane_name(scene.topology, layout.lanes[lane].process)),
+            bar,
+        ));
     }
     let leases = layout.leases.iter().map(|bar| (bar.rect, bar.hue));
     let beliefs = layout.beliefs.iter().map(|piece| (piece.rect, piece.hue));
@@ -74,7 +81,13 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
             let belief =
                 scene.facts.beliefs.iter().rfind(|one| one.worker == worker.process && one.from <= at)?;
             let period = period(belief.from, belief.ended.map(|(ended, _)| ended), belief.token);
-            format!("{}, by its own account, {} {period}", worker.name, hold_texts(scene)[0])
+            let state = layout.beliefs.iter().find(|piece| piece.rect == bar).map(|piece| piece.state);
+            let remark = match state {
+                Some(BeliefState::Stale) => ". Here, its lease has already ended",
+                Some(BeliefState::PastStopTime) => ". Here, its stop time has passed",
+                Some(BeliefState::Valid) | None => "",
+            };
+            format!("{}, by its own account, {} {period}{remark}", worker.name, hold_texts(scene)[0])
         }
         None => {
             let lease =

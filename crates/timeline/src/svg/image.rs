@@ -99,6 +99,7 @@ impl SvgImage {
             image.verdict(run, frame.detail)
         });
         self.lanes(run, picture, frame, animation.as_deref_mut());
+        self.appearing(animation.as_deref_mut(), schedule.length(), &|image| image.logs(run));
         for (index, step) in run.focus.steps.iter().enumerate() {
             let arrives =
                 schedule.legs.iter().find(|leg| leg.step == index).map_or(Span::ZERO, |leg| leg.arrives);

@@ -6,6 +6,7 @@ mod banners;
 mod effects;
 mod examples;
 mod mechanisms;
+mod pictured;
 mod sentences;
 mod sequence;
 mod truth;

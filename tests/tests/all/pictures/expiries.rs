@@ -3,8 +3,9 @@
 use fencepost_tests::explained::numbers;
 use fencepost_tests::layouts::{SIZES, options_for};
 use fencepost_tests::{cases, played};
+use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::series::leases;
-use timeline::{BeliefState, Frame, LabelStyle, Scene, layout};
+use timeline::{BeliefState, Frame, Label, LabelStyle, Scene, layout};
 
 #[test]
 fn the_chart_and_the_timeline_turn_red_at_the_same_instant() {
@@ -30,9 +31,18 @@ fn an_early_expiry_has_one_length() {
     let run = played("clock-skew", None, &[("worker.W1.margin", "1s")]).explained();
     let frame = Frame::of(&run.focus);
     let layout = layout(&Scene::framed(&run, &frame), &options_for(&frame, SIZES[2]));
-    let label = layout
-        .labels
+    let (expired, by) = run
+        .focus
+        .marks
         .iter()
-        .find(|label| label.style == LabelStyle::ByBar && label.text.contains("expected"));
-    assert_eq!(numbers(&label.unwrap().text).last(), Some(&9), "the stop time");
+        .find_map(|mark| match mark.subject {
+            MarkSubject::Lease(_, LeaseEvent::ExpiredEarly { by }) => Some((mark.at, by)),
+            _ => None,
+        })
+        .unwrap();
+    let [gap] = layout.skew_gaps[..] else { panic!("{:?}", layout.skew_gaps) };
+    assert_eq!([gap.x0, gap.x1], [expired, expired + by].map(|at| layout.scale.x_within(at)));
+    let in_gap = |label: &&Label| label.style == LabelStyle::ByBar && (gap.x0..gap.x1).contains(&label.at.x);
+    let label = layout.labels.iter().find(in_gap).unwrap();
+    assert_eq!(numbers(&label.text).last(), Some(&10), "the end of the lease, and not the stop time");
 }

@@ -6,6 +6,7 @@ mod expiries;
 mod exports;
 mod focus;
 mod layouts;
+mod logs;
 mod marks;
 mod mechanisms;
 mod now;

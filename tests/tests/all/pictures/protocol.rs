@@ -1,13 +1,16 @@
 //! Messages, log entries and commits: in the chapter on Raft, and in the zoom to a grant or an election.
 
 use fencepost_tests::explained::runs;
-use fencepost_tests::layouts::{SIZES, options_for};
+use fencepost_tests::layouts::{SIZES, label_defects, options_for, texts};
 use fencepost_tests::played;
 use kernel::{SimTime, Span};
 use scenario::system::{self, Prominence, Topic};
 use scenario::{Focus, Group, Run};
 use timeline::schedule::Schedule;
-use timeline::{Arrow, Frame, Layout, Point, Scene, View, layout_of_run, protocol_tip, tolerance};
+use timeline::{
+    Arrow, BlockPart, FaultDrag, Frame, Layout, Point, Role, Scene, View, bar_tip, layout_of_run,
+    protocol_tip, tolerance,
+};
 
 use super::focus::{WIDTHS, framed};
 
@@ -53,10 +56,8 @@ fn strong_arrows<'a>(run: &'a Run, layout: &Layout, topic: Topic) -> Vec<(u64, &
 #[test]
 fn the_answer_leaves_with_the_commit_after_a_majority_has_the_entry() {
     let (run, layout) = chapter(None);
-    assert_eq!(
-        strong_chips(&run, &layout)[..3],
-        [(1_430, "n1", "A: 33"), (1_880, "n2", "A: 33"), (1_880, "n3", "A: 33")]
-    );
+    assert_eq!(strong_chips(&run, &layout), [(1_430, "n1", "A"), (1_880, "n2", "A"), (1_880, "n3", "A")]);
+    assert!(layout.chips().all(|chip| !chip.is_committed));
     let copies_and_confirmation = [(1_430, "n1", "n2"), (1_430, "n1", "n3"), (1_880, "n2", "n1")];
     assert_eq!(strong_arrows(&run, &layout, Topic::Replication)[..3], copies_and_confirmation);
     assert_eq!(strong_arrows(&run, &layout, Topic::Request)[0], (2_330, "n1", "A"));
@@ -68,7 +69,7 @@ fn the_answer_leaves_with_the_commit_after_a_majority_has_the_entry() {
 fn an_entry_without_a_majority_is_hollow_and_is_replaced() {
     let (run, layout) = chapter(Some("cut-off"));
     let hollow: Vec<_> = layout.chips().filter(|chip| chip.is_hollow).collect();
-    assert_eq!(hollow.iter().map(|chip| (chip.lane, &*chip.text)).collect::<Vec<_>>(), [(0, "claim A")]);
+    assert_eq!(hollow.iter().map(|chip| (chip.lane, &*chip.text)).collect::<Vec<_>>(), [(0, "A")]);
     let entries = &run.logs().writes[hollow[0].write].entries;
     let replacing = layout.chips().find(|chip| run.logs().writes[chip.write].replaced == *entries).unwrap();
     assert_eq!(replacing.lane, 0);
@@ -118,7 +119,7 @@ fn an_arrow_has_the_sentence_of_now_and_a_chip_names_its_entry() {
     let middle = Point { x: (vote.from.x + vote.to.x) / 2.0, y: (vote.from.y + vote.to.y) / 2.0 };
     let instant = layout.arrow_at(middle, tolerance::FINE).unwrap().message.instant(&run);
     assert_eq!(tip(middle), system::view(&run, instant, false).sentence);
-    let chip = layout.chips().find(|chip| chip.is_strong && chip.text == "A: 33").unwrap();
+    let chip = layout.chips().find(|chip| chip.is_strong && chip.text == "A").unwrap();
     assert!(tip(chip.rect.centre()).contains("claim A"));
 }
 
@@ -193,4 +194,82 @@ fn all_servers_keep_their_logs_in_a_low_picture() {
     let options = options_for(&frame, SIZES[0]);
     let layout = layout_of_run(&run, &Scene::framed(&run, &frame), &options);
     assert_eq!(layout.lanes.iter().filter(|lane| lane.group == Group::LockService).count(), 3);
+}
+
+#[test]
+fn a_copy_after_the_commit_is_filled_and_has_its_token() {
+    let (run, layout) = chapter(Some("behind"));
+    let filled = layout.chips().filter(|chip| chip.is_committed);
+    let filled: Vec<_> =
+        filled.map(|chip| (run.name(layout.lanes[chip.lane].process), &*chip.text)).collect();
+    assert_eq!(filled, [("n3", "A: 33")]);
+}
+
+#[test]
+fn only_a_zoom_or_every_detail_adds_to_the_entries_and_messages_of_the_steps() {
+    for (variant, arrows, chips) in
+        [(None, 7, 3), (Some("cut-off"), 8, 4), (Some("behind"), 9, 3), (Some("paused"), 1, 0)]
+    {
+        let (run, layout) = chapter(variant);
+        assert_eq!((layout.arrows().count(), layout.chips().count()), (arrows, chips), "{variant:?}");
+        assert!(layout.arrows().all(|arrow| arrow.message.prominence >= Prominence::Strong));
+    }
+    let (run, _) = chapter(None);
+    let mut first_seconds = Frame::of(&run.focus);
+    first_seconds.view.to = SimTime::from_secs(5);
+    for frame in [first_seconds, Frame::all(&run)] {
+        let layout = framed(&run, &frame, WIDTHS[1]);
+        assert!(layout.arrows().any(|arrow| arrow.message.prominence == Prominence::Heartbeat));
+        assert!(layout.chips().any(|chip| !chip.is_strong));
+    }
+}
+
+#[test]
+fn at_every_start_of_the_failover_the_chapter_is_as_calm_as_the_one_before_it() {
+    for size in SIZES {
+        let pictures = |story: &'static str, tenths: u64| {
+            (0..tenths).map(move |tenths| {
+                let run = played(story, None, &[("fault.failover.at", &format!("{}ms", tenths * 100 + 80))]);
+                let frame = Frame::of(&run.focus);
+                layout_of_run(&run, &Scene::framed(&run, &frame), &options_for(&frame, size))
+            })
+        };
+        let most = pictures("lost-token", 200).map(|layout| layout.labels.len()).max().unwrap();
+        for (tenths, layout) in pictures("raft-log", 140).enumerate() {
+            assert_eq!(label_defects(&layout), [""; 0], "{size:?}, {tenths}");
+            assert!(layout.labels.len() <= most, "{size:?}, {tenths}: {:?}", texts(&layout));
+        }
+    }
+}
+
+#[test]
+fn a_lost_answer_and_the_votes_that_fail_are_drawn_at_every_scale() {
+    let lost = |story: &str| {
+        let run = played(story, None, &[]).explained();
+        let layout = framed(&run, &Frame::of(&run.focus), WIDTHS[0]);
+        let lost = layout.arrows().map(|arrow| arrow.message).filter(|message| message.is_lost);
+        lost.map(|message| format!("{} {}", run.name(message.from), run.name(message.to))).collect::<Vec<_>>()
+    };
+    assert_eq!(lost("dynamodb-lock-client"), ["n1 A"]);
+    assert_eq!(lost("minority"), ["n2 n3", "n2 n4", "n2 n5"]);
+}
+
+#[test]
+fn a_candidate_and_a_follower_without_a_label_have_a_tooltip() {
+    let (run, layout) = chapter(None);
+    let follower = layout.roles().find(|bar| bar.role == Role::Follower).unwrap().rect;
+    for bar in [layout.candidates[0].rect, follower] {
+        let beside_bar = Point { y: bar.y - 3.0, ..bar.centre() };
+        assert_eq!(bar_tip(&Scene::of(&run), &layout, beside_bar).map(|(_, area)| area), Some(bar));
+    }
+}
+
+#[test]
+fn the_end_of_an_endless_fault_goes_where_the_pointer_does() {
+    let (run, layout) = chapter(None);
+    let drag =
+        FaultDrag::of(&run, run.facts.blocks[0].fault, BlockPart::End).unwrap().as_shown_by(&layout.scale);
+    // From the end of the view at 14 s to 5 s.
+    let edits = drag.moved(-9_000_000, Span::from_millis(50));
+    assert_eq!(edits, [("fault.failover.for".to_owned(), "1.1s".to_owned())]);
 }

@@ -33,6 +33,7 @@ fn no_golden_file_is_without_its_story() {
             "sample-notes.txt",
             "printed-settings.txt",
             "own-overwrites.txt",
+            "pictured.txt",
             "receipts.txt",
             "remedy-ranks.txt",
             "sentences.txt",
