@@ -21,7 +21,7 @@ pub use evaluate::{Evaluated, Simulate};
 pub use hand::{Grip, Hand};
 pub use lanes::{Lane, LaneChange};
 pub use new_fault::{Aim, NewFault};
-pub use replace::{bring_back, replaced_fault, without_only_fault};
+pub use replace::{bring_back, has_work, replaced_fault, without_only_fault};
 pub use room::with_room_for_fault;
 pub use step::{Editor, Effect, Input, Move};
 pub use valid_document::ValidDocument;

@@ -2,10 +2,11 @@
 
 use explore::{DropLane, FaultDrop, PickedFault};
 use kernel::Span;
-use scenario::Run;
+use scenario::{Run, simulate};
 
 use crate::INPUTS_MAX;
 use crate::lanes::Lane;
+use crate::replace::{has_work, without_only_fault};
 use crate::valid_document::ValidDocument;
 
 /// A fault that is picked up.
@@ -13,7 +14,7 @@ use crate::valid_document::ValidDocument;
 #[non_exhaustive]
 pub struct NewFault {
     pub fault: PickedFault,
-    /// The revision that gets the fault. The sizes follow from its run.
+    /// The revision that gets the fault, unless it [replaces](Self::replaces_on) another one. The sizes follow from its run.
     pub target: ValidDocument,
     /// The same, [rewound](ValidDocument::rewound).
     base: ValidDocument,
@@ -21,6 +22,16 @@ pub struct NewFault {
     pub lanes: Vec<DropLane>,
     /// True if the runs take too long to follow the hand.
     pub is_slow: bool,
+    replacement: Option<Replacement>,
+}
+
+/// The revision without its only fault, and the lanes on which the new one takes its place.
+#[derive(Debug)]
+struct Replacement {
+    target: ValidDocument,
+    base: ValidDocument,
+    /// Indices in [`NewFault::lanes`].
+    lanes: Vec<usize>,
 }
 
 /// The place of a drop.
@@ -54,7 +65,39 @@ impl NewFault {
         if sized.is_empty() {
             return Err(refusal);
         }
-        Ok(Self { fault, target: target.clone(), base, lanes: sized, is_slow: run.inputs_taken > INPUTS_MAX })
+        let is_slow = run.inputs_taken > INPUTS_MAX;
+        Ok(Self { fault, target: target.clone(), base, lanes: sized, is_slow, replacement: None })
+    }
+
+    /// Lets the fault replace the target's only one, on each lane on which it then has [something to hit](has_work).
+    #[must_use]
+    pub fn replacing_only_fault(mut self) -> Self {
+        let Some(target) = without_only_fault(&self.target).filter(|_| !self.is_slow) else { return self };
+        let Ok(base) = target.rewound() else { return self };
+        let (run, mut lanes) = (simulate(&target.scenario), Vec::new());
+        for (index, lane) in self.lanes.iter_mut().enumerate() {
+            if lane.process().is_none_or(|process| has_work(&run, process))
+                && let Ok(alone) = DropLane::new(&base.document, &run, self.fault, lane.process())
+            {
+                *lane = alone;
+                lanes.push(index);
+            }
+        }
+        Self { replacement: Some(Replacement { target, base, lanes }), ..self }
+    }
+
+    fn replacement_on(&self, lane: usize) -> Option<&Replacement> {
+        self.replacement.as_ref().filter(|replacement| replacement.lanes.contains(&lane))
+    }
+
+    /// Returns true if a drop on the lane with this index switches the target's only fault off.
+    pub fn replaces_on(&self, lane: usize) -> bool {
+        self.replacement_on(lane).is_some()
+    }
+
+    /// Returns the revision that gets the fault on the lane with this index.
+    pub fn target_on(&self, lane: usize) -> &ValidDocument {
+        self.replacement_on(lane).map_or(&self.target, |replacement| &replacement.target)
     }
 
     pub fn at(&self, aim: Aim) -> &FaultDrop {
@@ -69,6 +112,7 @@ impl NewFault {
     /// Returns the rewound revision with the fault.
     pub(crate) fn added(&self, aim: Aim) -> Result<ValidDocument, String> {
         let (dropped, scenario) = self.at(aim).added(aim.start)?;
-        Ok(self.base.with(dropped.document, scenario))
+        let base = self.replacement_on(aim.lane).map_or(&self.base, |replacement| &replacement.base);
+        Ok(base.with(dropped.document, scenario))
     }
 }

@@ -3,6 +3,9 @@
 
 use document::model::Fault;
 use document::{Document, FaultKey, Path, Problem};
+use kernel::ProcessId;
+use scenario::facts::{Write, WriteKind};
+use scenario::{Group, Run};
 
 use crate::valid_document::ValidDocument;
 
@@ -17,6 +20,13 @@ pub fn without_only_fault(open: &ValidDocument) -> Option<ValidDocument> {
         document.set(&Path::fault(only.id(), FaultKey::ENABLED), "false")
     };
     open.revised(&switch_off).ok()
+}
+
+/// Returns false for a worker that writes no item in a run, so that a fault of it would have nothing to hit.
+pub fn has_work(run: &Run, process: ProcessId) -> bool {
+    let is_worker = run.topology.group(Group::Workers).any(|worker| worker.process == process);
+    let is_own_item = |write: &Write| write.worker == process && matches!(write.kind, WriteKind::Item { .. });
+    !is_worker || run.facts.writes.iter().any(is_own_item)
 }
 
 /// Returns the fault that the document's only one has replaced.

@@ -1,7 +1,7 @@
 //! Faults that are dragged and dropped in the chapters: the results of their starts, and the moves that follow them.
 
 use editor::{
-    Lane, Lost, ValidDocument, bring_back, is_shown_by, next_move, replaced_fault, variant_of,
+    Lane, Lost, NewFault, ValidDocument, bring_back, is_shown_by, next_move, replaced_fault, variant_of,
     without_only_fault,
 };
 use explore::{CommonFault, DropLane, PickedFault, PlaygroundGoal};
@@ -103,6 +103,20 @@ fn a_dropped_fault_replaces_the_only_one_until_both_are_kept() {
     let both = first.followed_by(both).unwrap();
     assert_eq!(enabled(&both), ["jump", "a-pause"]);
     assert!(without_only_fault(&both).is_none() && replaced_fault(&both).is_none());
+}
+
+#[test]
+fn a_drop_replaces_the_only_fault_unless_its_worker_would_then_have_no_work() {
+    for story in ["double-charge", "early-expiry", "lost-token"] {
+        let written = open(story, None);
+        let run = run(&written);
+        let [a, b] = ["A", "B"].map(|name| Lane::Of(run.topology.process(name).unwrap()));
+        let picked = PickedFault::Common(CommonFault::Pause);
+        let new =
+            NewFault::new(&written, &run, picked, &[Lane::LockService, a, b]).unwrap().replacing_only_fault();
+        assert_eq!([0, 1, 2].map(|lane| new.replaces_on(lane)), [true, true, false], "{story}");
+        assert_eq!([1, 2].map(|lane| new.target_on(lane).scenario.fault[0].enabled()), [false, true]);
+    }
 }
 
 #[test]

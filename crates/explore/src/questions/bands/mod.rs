@@ -188,6 +188,13 @@ impl BandSearch {
         Self { rows: lanes.into_iter().map(row).collect(), shows: Shows::All }
     }
 
+    /// Adds the bands of another search after its own. Neither may have begun.
+    #[must_use]
+    pub fn followed_by(mut self, other: Self) -> Self {
+        self.rows.extend(other.rows);
+        self
+    }
+
     /// Lets a search that has not begun show every result, each from a run that is [continued](Continued) as far as it needs.
     #[must_use]
     pub fn continued(self) -> Self {
