@@ -29,6 +29,7 @@ export const ATTRIBUTES = [
   "lanes",
   "listing",
   "loading",
+  "logs",
   "now",
   "number",
   "src",

@@ -60,6 +60,8 @@ export interface FencePostAttributes {
   "add-faults"?: boolean | "" | "true" | "false";
   /** Adds "Now", the picture of the system at the playhead. */
   now?: boolean | "" | "true" | "false";
+  /** Shows the servers' logs beside the timeline, while a step is about one. */
+  logs?: boolean | "" | "true" | "false";
   /** Adds the lock's settings and their tolerances. The value can be a goal: "outage:30s,takeover:90s". */
   tune?: boolean | string;
   /** Makes a small figure with one slider: "fault.gc.for=1s..18s", "lock.kind=etcd,redis", "fence" or "none". */

@@ -104,7 +104,7 @@ const BASE_STYLE = `
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     ...LINK_PARTS, ...CONTROL_OPTIONS, "link", "document", "theme", "height", "hide-after", "now", "tune",
-    "add-faults", "src",
+    "add-faults", "logs", "src",
   ];
 
   #figure;
@@ -182,6 +182,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     else if (name === "height") this.#showContent();
     else if (name === "hide-after") this.#hide();
     else if (name === "now") this.#showNow();
+    else if (name === "logs") this.#showLogs();
     else if (name === "tune") this.#showTune();
     else if (name === "add-faults") this.#showPalette();
     else this.#update();
@@ -307,6 +308,10 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     this.#figure?.show_now(this.#isOn("now"));
   }
 
+  #showLogs() {
+    this.#figure?.show_logs(this.#isOn("logs"));
+  }
+
   #showPalette() {
     this.#figure?.show_palette(this.#isOn("add-faults"));
   }
@@ -430,6 +435,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
       this.#showContent();
       this.#hide();
       this.#showNow();
+      this.#showLogs();
       this.#showTune();
       this.#showPalette();
       this.#figureListeners = new AbortController();
@@ -578,6 +584,7 @@ class Controlled {
   complete_verdict() {}
   hide_after() {}
   show_now() {}
+  show_logs() {}
   show_tune() {}
   show_palette() {}
 }

@@ -5,13 +5,14 @@ use scenario::link::Link;
 use crate::{Drawing, Drawn, Figure, Files, Options};
 
 /// Options of a block besides those of [`Options`].
-const OTHER_OPTIONS: [&str; 12] = [
+const OTHER_OPTIONS: [&str; 13] = [
     "variant",
     "at",
     "fault",
     "add-faults",
     "hide-after",
     "now",
+    "logs",
     "tune",
     "theme",
     "height",

@@ -1,7 +1,9 @@
 //! The chapters: their row in the header, their bar, and their variants in Why.
 
+use fantoccini::key::Key;
 use fencepost_tests::{case, played};
-use scenario::PAGE_CHAPTERS;
+use scenario::system::entry_in_question;
+use scenario::{PAGE_CHAPTERS, Run};
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
@@ -29,6 +31,11 @@ async fn shows(page: &Page, story: &str, variant: Option<&str>) {
     assert_eq!(Some(page.text(".takeaway").await), case(story, None).document.get(&path));
 }
 
+/// Returns true for a run to whose deciding instant a move plays.
+fn is_decided_in_logs(run: &Run) -> bool {
+    entry_in_question(run).is_some() && run.verdict.stale_rejected == 0
+}
+
 async fn tap(page: &Page, pointer: Pointer, css: &str) {
     page.press(pointer, page.seen(css).await.middle()).await;
     page.release(pointer).await;
@@ -36,7 +43,7 @@ async fn tap(page: &Page, pointer: Pointer, css: &str) {
 
 /// The actions include one for each playback, to skip it.
 #[test]
-fn the_bar_leads_through_all_chapters_and_their_goals_in_29_actions() {
+fn the_bar_leads_through_all_chapters_and_their_goals_in_32_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("chapters", Site::of(dist()), async move |page| {
             page.open("").await;
@@ -61,6 +68,12 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_29_actions() {
                 }
                 let saved = page.strings(SAVED, vec![]).await;
                 for variant in [None].into_iter().chain(chapter.moves.iter().map(|each| Some(each.variant))) {
+                    if variant.is_some()
+                        && is_decided_in_logs(&played(chapter.story, variant, &[]).explained())
+                    {
+                        take("show-result").await;
+                        actions += 1;
+                    }
                     shows(&page, chapter.story, variant).await;
                     assert_eq!(page.text("#chapter-answer").await, chapter.answer_of(variant));
                     assert_eq!(page.strings(SAVED, vec![]).await, saved);
@@ -81,7 +94,7 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_29_actions() {
                 }
             }
             is_at_goal(&page, "repair").await;
-            assert!(actions <= 29, "{actions}");
+            assert!(actions <= 32, "{actions}");
             page.visit("").await;
             assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4", "5"]);
         });
@@ -164,6 +177,27 @@ fn a_dropped_fault_replaces_the_own_one_until_both_are_kept() {
         hold_pause(".caption:nth-last-child(2)").await;
         page.release(Pointer::Mouse).await;
         has_faults(&["failover", "a-pause", "b-pause"]).await;
+    });
+}
+
+#[test]
+fn a_pause_of_the_successor_is_added_and_delete_removes_it() {
+    on_link("chapters-add", "#v=1&story=double-charge", async |page| {
+        let faults = async || page.attrs("[data-fault]", "data-fault").await.join(" ");
+        let drop_pause = async |to: (f64, f64)| {
+            let from = page.pick_up(Pointer::Mouse, page.seen("[data-add='pause']").await.middle()).await;
+            page.move_pointer(Pointer::Mouse, from, to, 4).await;
+            page.release(Pointer::Mouse).await;
+        };
+        page.comes_to_rest().await;
+        drop_pause(page.seen("#verdict").await.middle()).await;
+        page.element(".notice:not([hidden])").await;
+        let (stage, lane) = (page.seen(".stage").await, page.seen(".caption:nth-last-child(2)").await);
+        drop_pause((stage.x + stage.w * 0.6, lane.middle().1)).await;
+        page.wait_for("both faults", &"pause b-pause".to_owned(), faults).await;
+        assert_eq!(page.texts(".notice:not([hidden])").await, [""; 0]);
+        page.press_key(Key::Delete).await;
+        page.wait_for("the chapter's fault", &"pause".to_owned(), faults).await;
     });
 }
 

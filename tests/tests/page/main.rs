@@ -66,6 +66,7 @@ mod library;
 mod links;
 mod loading;
 mod locks;
+mod logs;
 mod long_runs;
 mod messages;
 mod move_time;

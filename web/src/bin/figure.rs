@@ -56,6 +56,11 @@ impl Figure {
         self.0.show_now(is_shown);
     }
 
+    /// Puts the servers' logs beside the timeline, or back into the fold with the steps.
+    pub fn show_logs(&self, is_shown: bool) {
+        self.0.show_logs(is_shown);
+    }
+
     /// Shows or hides the buttons that add a fault.
     pub fn show_palette(&self, is_shown: bool) {
         self.0.show_palette(is_shown);

@@ -38,6 +38,13 @@ pub(crate) fn pressed(
         "Escape" if session.selected_fault.with_untracked(Option::is_some) => {
             session.select_fault(None);
         }
+        "Delete" | "Backspace"
+            if !in_field(event)
+                && !control
+                && let Some(id) = untrack(|| session.removable_fault()) =>
+        {
+            session.remove_fault(&id);
+        }
         "+" | "=" if !in_field(event) && !control => zoom.step(true),
         "-" if !in_field(event) && !control => zoom.step(false),
         "0" if !in_field(event) && !control => session.fit(),

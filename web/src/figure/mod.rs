@@ -133,6 +133,11 @@ impl Figure {
         self.parts.shows_now.set(is_shown);
     }
 
+    /// Puts the servers' logs beside the timeline, or back into the fold with the steps.
+    pub fn show_logs(&self, is_shown: bool) {
+        self.parts.shows_logs.set(is_shown);
+    }
+
     /// Shows or hides the buttons that add a fault.
     pub fn show_palette(&self, is_shown: bool) {
         self.parts.shows_palette.set(is_shown);

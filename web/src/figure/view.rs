@@ -10,7 +10,7 @@ use crate::panels::events::Events;
 use crate::panels::faults::{FaultAnswer, FigurePalette};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
-use crate::panels::now::Now;
+use crate::panels::now::{Logs, Now};
 use crate::panels::other_faults::OtherFaultsDetails;
 use crate::panels::rejection::Rejection;
 use crate::panels::steps::Steps;
@@ -37,6 +37,7 @@ pub(super) struct Handles {
     pub(super) playback: Playback,
     pub(super) theme: RwSignal<Theme>,
     pub(super) shows_now: RwSignal<bool>,
+    pub(super) shows_logs: RwSignal<bool>,
     pub(super) shows_palette: RwSignal<bool>,
     pub(super) shows_tune: RwSignal<bool>,
     pub(super) tuner: Tuner,
@@ -87,6 +88,7 @@ pub(super) fn figure(
     let is_tune = Memo::new(move |_| shows_tune.get());
     let shows_other_faults = RwSignal::new(false);
     let shows_palette = RwSignal::new(false);
+    let shows_logs = RwSignal::new(false);
     let pressed = move |event: ev::KeyboardEvent| {
         keys::pressed(&event, session, playback, zoom, None);
         // The host page can have shortcuts of its own.
@@ -110,6 +112,7 @@ pub(super) fn figure(
             <Only when=move || shows_palette.get()><FigurePalette /></Only>
             <div class="figure-pictures" node_ref=pictures>
                 <div class="figure-timeline"><Timeline main=true /></div>
+                <Only when=move || shows_logs.get()><Logs /></Only>
                 <Only when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
                 </Only>
@@ -128,6 +131,7 @@ pub(super) fn figure(
             <div class="figure-folds" on:click=reveal_opened>
                 <details class="figure-more">
                     <summary>"Steps"</summary>
+                    <Only when=move || !shows_logs.get()><Logs /></Only>
                     <Steps />
                     <Only when=move || !shows_palette.get()><p><FaultAnswer /></p></Only>
                 </details>
@@ -147,6 +151,7 @@ pub(super) fn figure(
             playback,
             theme,
             shows_now,
+            shows_logs,
             shows_palette,
             shows_tune,
             tuner,

@@ -19,6 +19,8 @@ use crate::ui::unbroken::unbroken;
 
 /// Number of characters that a line of a wide banner has room for.
 const LINE: usize = 120;
+/// The same for its headline.
+const HEADLINE: usize = 100;
 /// Number of characters that a narrow banner has room for in its usual font.
 const NARROW: usize = 170;
 
@@ -38,7 +40,9 @@ pub(crate) struct Lines {
 impl Lines {
     fn of_run(session: Session) -> Self {
         let run = session.live_run.get();
-        let Banner { colour, headline, cause, condition, .. } = run.banner(Move::Opened);
+        let dropped = session.dropped_fault();
+        let Banner { colour, headline, cause, condition, .. } =
+            run.banner(dropped.as_deref().map_or(Move::Opened, Move::Dropped));
         let is_undamaged = colour != Colour::Red;
         Self {
             colour,
@@ -53,7 +57,9 @@ impl Lines {
     /// Returns true if the text must be set closer to fit the banner.
     fn is_long(&self) -> bool {
         let Self { headline, cause, note, .. } = self;
-        cause.len().max(note.len()) > LINE || headline.len() + cause.len() + note.len() > NARROW
+        headline.len() > HEADLINE
+            || cause.len().max(note.len()) > LINE
+            || headline.len() + cause.len() + note.len() > NARROW
     }
 
     pub(super) fn plain(headline: String, cause: &str) -> Self {

@@ -6,6 +6,7 @@ use scenario::why::{self, Link};
 use scenario::{Event, Group, Run};
 
 use crate::panels::compare::CompareWith;
+use crate::panels::now::Logs;
 use crate::panels::program::Programs;
 use crate::panels::steps::Steps;
 use crate::panels::variants::Variants;
@@ -24,6 +25,7 @@ pub(super) fn Why() -> impl IntoView {
     let (session, is_open) = (Session::from_context(), OpenTab::from_context().shows_chains);
     let is_guiding = Chapters::from_context().is_guiding;
     view! {
+        <Logs />
         <Steps />
         <Variants />
         <Programs />

@@ -67,8 +67,8 @@ pub(crate) struct Chapters {
     /// `None` unless a chapter is guiding.
     pub(crate) stage: Memo<Option<Stage>>,
     has_played: StoredValue<[bool; PAGE_CHAPTERS.len()]>,
-    /// True from the opening of a chapter until its playback is requested.
-    is_about_to_play: RwSignal<bool>,
+    /// The playback that begins once the causes of the run are tested.
+    next_playback: RwSignal<Option<fn(Playback)>>,
 }
 
 impl Chapters {
@@ -100,12 +100,14 @@ impl Chapters {
                 .replaces_fault
                 .set_if_changed(stage.get().is_some_and(|stage| stage.chapter.replaces_fault));
         });
-        let is_about_to_play = RwSignal::new(false);
+        let next_playback = RwSignal::new(None::<fn(Playback)>);
         // A new document or new steps end a playback, so it begins after both.
         effect(move || {
-            if is_about_to_play.get() && !awaits_test(&session.run.read()) {
-                is_about_to_play.set(false);
-                request_animation_frame(move || playback.play_again());
+            if let Some(play) = next_playback.get()
+                && !awaits_test(&session.run.read())
+            {
+                next_playback.set(None);
+                request_animation_frame(move || play(playback));
             }
         });
         let has_played = StoredValue::default();
@@ -119,7 +121,7 @@ impl Chapters {
             is_guiding,
             stage,
             has_played,
-            is_about_to_play,
+            next_playback,
         }
     }
 
@@ -138,7 +140,8 @@ impl Chapters {
         let Some(chapter) = PAGE_CHAPTERS.get(place) else { return self.playground.open() };
         self.session.choose(&Choice { story: chapter.story.to_owned(), variant: None });
         let has_played = std::mem::replace(&mut self.has_played.write_value()[place], true);
-        self.is_about_to_play.set(!has_played && !prefers_reduced_motion());
+        let plays = !has_played && !prefers_reduced_motion();
+        self.next_playback.set(plays.then_some(Playback::play_again));
     }
 
     pub(crate) fn open_sequel(self, sequel: ChapterSequel) {
@@ -156,6 +159,7 @@ impl Chapters {
             target.and_then(|target| next_move(&variants, &open, &run, target))
         {
             self.open_move(document, &lost);
+            self.next_playback.set(Some(Playback::play_to_decision));
         }
     }
 

@@ -7,7 +7,7 @@ use scenario::compare::divergence;
 use timeline::Flight;
 use timeline::schedule::{Caption, Moment, Schedule, shown_until};
 
-use crate::state::session::{Session, ValidDocument, decisive_instant};
+use crate::state::session::{Session, ValidDocument, decision_in_logs, decisive_instant};
 use crate::state::zoom::Zoom;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{Depend as _, SetIfChanged as _, effect};
@@ -201,6 +201,20 @@ impl Playback {
         self.toggle();
     }
 
+    /// Plays the steps up to the instant that decides about an entry, if that is the point of the run, and ends there. With
+    /// reduced motion, goes there at once.
+    pub(crate) fn play_to_decision(self) {
+        let run = self.session.run.get_untracked();
+        let Some(decided) = decision_in_logs(&run) else { return };
+        self.seen.set_value(run.clone());
+        self.show_result();
+        if !prefers_reduced_motion() && self.speed.get_untracked().is_none() {
+            self.begin((self.planner)(&run, Schedule::beginning(&run), decided), Span::ZERO, None);
+            self.playing.set(self.moment.get_untracked().is_some());
+            self.set_in_motion();
+        }
+    }
+
     /// Returns true while the run plays in true proportion.
     pub(crate) fn is_at_speed(self) -> bool {
         self.playing.get() && self.moment.read().is_none()
@@ -348,8 +362,10 @@ impl Playback {
     /// Ends the playback at the decisive event.
     pub(crate) fn show_result(self) {
         self.stop();
-        self.session.seek(decisive_instant(&self.session.run.get_untracked()));
-        self.session.shows_playhead.set(false);
+        let run = self.session.run.get_untracked();
+        self.session.seek(decisive_instant(&run));
+        // The playhead then tells which instant the logs show.
+        self.session.shows_playhead.set(decision_in_logs(&run).is_some());
     }
 
     fn set_in_motion(self) {

@@ -273,6 +273,7 @@ impl PointerHandler {
         let fault_drag = self.ctx.run.with_untracked(|run| FaultDrag::of(run, fault, part));
         let Some(fault_drag) = fault_drag else { return Press::None };
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
+        let fault_drag = fault_drag.as_shown_by(&scale);
         self.session.select_fault(Some(fault_drag.fault.clone()));
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
         let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));

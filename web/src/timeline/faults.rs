@@ -54,8 +54,9 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
         (main && is_shown).then_some(DESCRIPTION)
     };
     let is_replaced = move || {
+        let Some((new, aim)) = session.new_fault().zip(session.aim()) else { return false };
         let is_off = |fault: &Fault| fault.id() == *name.read_value() && !fault.enabled();
-        main && session.new_fault().is_some_and(|new| new.target.scenario.fault.iter().any(is_off))
+        main && new.target_on(aim.lane).scenario.fault.iter().any(is_off)
     };
     let fault_drag = move |part: BlockPart| FaultDrag::of(&ctx.run.read(), id()?, part);
     let skew_drag = move || SkewDrag::of(&ctx.run.read(), id()?);

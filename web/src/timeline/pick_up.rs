@@ -27,6 +27,7 @@ pub(super) fn band_task(session: Session, new_fault: &NewFault, scale: Scale) ->
     let question = BandQuestion::Drops(Drops {
         fault: number_of(new_fault.fault)?,
         lanes: new_fault.lanes.iter().map(|lane| lane.process().map(|process| process.0)).collect(),
+        replaces: (0..new_fault.lanes.len()).map(|lane| new_fault.replaces_on(lane)).collect(),
         written_duration: new_fault.target.written_duration().to_owned(),
         from_us: scale.from().as_micros(),
         to_us: scale.to().as_micros(),
@@ -40,8 +41,11 @@ impl TimelineContext {
         let session = self.session;
         session.let_go();
         let lanes = Lane::all(&self.layout.get_untracked());
-        let (target, run) = session.target_of_drop();
-        match NewFault::new(&target, &run, fault, &lanes) {
+        let (open, run) = (session.document.get_untracked(), session.run.get_untracked());
+        match NewFault::new(&open, &run, fault, &lanes) {
+            Ok(new_fault) if session.replaces_fault.get_untracked() => {
+                session.begin(grip, Some(new_fault.replacing_only_fault()));
+            }
             Ok(new_fault) => session.begin(grip, Some(new_fault)),
             Err(why) => session.rejection.set(Some(why)),
         }

@@ -12,13 +12,8 @@ const TITLE: &str = "Remove the selected fault";
 /// SVG path of a waste bin, 20 × 20 pixels.
 const BIN: &str = "M8 2h4v2h4v2H4V4h4zM5 7h10l-1 11H6z";
 
-/// After an undo, the selected fault may no longer exist.
-fn selected(session: Session) -> Option<String> {
-    session.selected_fault.get().filter(|id| session.document.read().fault_ids().contains(id))
-}
-
 fn remove(session: Session, ctx: TimelineContext) {
-    if let Some(id) = untrack(|| selected(session)) {
+    if let Some(id) = untrack(|| session.removable_fault()) {
         session.remove_fault(&id);
         ctx.focus_playhead();
     }
@@ -28,7 +23,7 @@ fn remove(session: Session, ctx: TimelineContext) {
 pub(super) fn RemoveButton() -> impl IntoView {
     let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
     view! {
-        <button id="remove-fault" type="button" class="chip" title=TITLE disabled=move || selected(session).is_none()
+        <button id="remove-fault" type="button" class="chip" title=TITLE disabled=move || session.removable_fault().is_none()
             on:click=move |_| remove(session, ctx)>"Remove"</button>
     }
 }
@@ -39,7 +34,7 @@ pub(crate) fn RemoveInToolbar() -> impl IntoView {
     let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
     let is_phone = Screen::from_context().is_phone;
     view! {
-        <Only when=move || is_phone.get() && selected(session).is_some()>
+        <Only when=move || is_phone.get() && session.removable_fault().is_some()>
             <IconButton id="remove-fault" label=TITLE icon=BIN on_press=move || remove(session, ctx) />
         </Only>
     }

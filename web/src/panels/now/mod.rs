@@ -1,22 +1,25 @@
 //! "Now": a picture of the system at the playhead, with steps from message to message.
 
 mod details;
+mod logs;
+mod picture;
 
-use leptos::html;
 use leptos::prelude::*;
 use scenario::system;
-use timeline::now::{self, NowOptions};
+use timeline::now;
+
+pub(crate) use self::logs::Logs;
+use self::picture::Picture;
 
 use crate::panels::transport::{STEP_BACK, STEP_ON};
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::ui::buttons::IconButton;
-use crate::ui::canvas::{cleared_context, paint_on_change, width_of};
-use crate::ui::canvas_pen::CanvasPen;
+
 use crate::ui::flow::Only;
-use crate::ui::format::px;
+
 use crate::ui::measure::measure;
-use crate::ui::palette::{self, Palette};
+
 use crate::ui::screen::Screen;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -58,7 +61,7 @@ pub(crate) fn Now(
             <IconButton id="message-on" label="Next message" icon=STEP_ON on_press=move || step(true) />
             <p id="now-sentence" hidden=playback.shows_servers aria-live=move || if is_moving() { "off" } else { "polite" }>{move || system.read().sentence.clone()}</p>
         </div>
-        <Picture system />
+        <SystemPicture system />
         <p id="now-text" class="visually-hidden">{move || system.read().lines().join(" ")}</p>
         <details id="state" class="more" prop:open=shows_details
             on:toggle=move |event| shows_details.set_if_changed(event_target::<web_sys::HtmlDetailsElement>(&event).open())>
@@ -82,36 +85,15 @@ pub(crate) fn NowInPlaceOfTimeline() -> impl IntoView {
         (Session::from_context(), Playback::from_context(), Screen::from_context());
     let picture = move || {
         let system = Memo::new(move |_| Shared::new(system::view(&session.run.read(), session.at(), false)));
-        view! { <div id="now-in-place" aria-hidden="true"><Picture system /></div> }
+        view! { <div id="now-in-place" aria-hidden="true"><SystemPicture system /></div> }
     };
     view! { <Only when=move || playback.shows_servers.get() && !screen.is_wide.get()>{picture}</Only> }
 }
 
 #[component]
-fn Picture(system: Memo<Shared<system::SystemView>>) -> impl IntoView {
-    let root = NodeRef::<html::Div>::new();
-    let (width, type_scale, palette) = (width_of(root), palette::type_scale(), Palette::current());
-    let layout =
-        Memo::new(move |_| now::layout(&system.read(), &NowOptions { width: width.get(), type_scale }));
-    let track = move || {
-        layout.track();
-        palette.track();
-        root.track();
-    };
-    let repaint = paint_on_change(track, move || {
-        let layout = layout.read_untracked();
-        let context = root
-            .get_untracked()
-            .and_then(|root| cleared_context(&root, "canvas", (layout.width, layout.height)));
-        if let Some(context) = context {
-            measure("paint now", || {
-                now::paint(&mut CanvasPen::new(&context, &palette.read_untracked()), &layout)
-            });
-        }
-    });
-    view! {
-        <div class="now-picture" node_ref=root style:height=move || px(layout.read().height)>
-            <canvas role="img" aria-label="The system at the playhead" aria-describedby="now-text" on:contextrestored=repaint></canvas>
-        </div>
-    }
+fn SystemPicture(system: Memo<Shared<system::SystemView>>) -> impl IntoView {
+    let session = Session::from_context();
+    let logs = Memo::new(move |_| system::log_table(&session.run.read(), system.read().at));
+    let layout = move |options| now::layout_with_logs(&system.read(), logs.read().as_ref(), &options);
+    view! { <Picture layout label="The system at the playhead" text_id="now-text" /> }
 }

@@ -2,7 +2,7 @@
 
 use document::Document;
 use document::model::FaultKind;
-use editor::ValidDocument;
+use editor::{ValidDocument, without_only_fault};
 use explore::{AttackRows, BandSearch, CommonFault, DropLane, PickedFault, Vary};
 use kernel::{ProcessId, Span};
 use scenario::{Band, BandPart, Colour, simulate};
@@ -33,6 +33,8 @@ pub(crate) struct Drops {
     pub(crate) fault: usize,
     /// See [`DropLane::process`].
     pub(crate) lanes: Vec<Option<u16>>,
+    /// For each lane, true if the fault replaces the document's only one there.
+    pub(crate) replaces: Vec<bool>,
     /// The duration from which each run is continued.
     pub(crate) written_duration: String,
     pub(crate) from_us: u64,
@@ -65,15 +67,21 @@ pub(super) fn of_values(
 
 pub(super) fn of_drops(document: &Document, drops: &Drops) -> Result<BandSearch, String> {
     let open = ValidDocument::new(document.clone()).map_err(|problems| problems.to_string())?;
-    let run = simulate(&open.scenario);
-    let written =
-        open.continued_from(&drops.written_duration).rewound().map_err(|problems| problems.to_string())?;
+    let alone = without_only_fault(&open).filter(|_| drops.replaces.contains(&true));
+    let prepared = |target: &ValidDocument| {
+        let written = target.clone().continued_from(&drops.written_duration).rewound();
+        written.map(|written| (written, simulate(&target.scenario))).map_err(|problems| problems.to_string())
+    };
+    let (with_own_fault, alone) = (prepared(&open)?, alone.as_ref().map(prepared).transpose()?);
     let fault = all_faults().nth(drops.fault).ok_or("There is no such fault.")?;
-    let mut lanes = Vec::new();
-    for lane in &drops.lanes {
-        lanes.push(DropLane::new(&written.document, &run, fault, lane.map(ProcessId))?);
+    let (from, to) = (Span::from_micros(drops.from_us), Span::from_micros(drops.to_us));
+    let mut searches = Vec::new();
+    for (lane, replaces) in drops.lanes.iter().zip(&drops.replaces) {
+        let (written, run) = alone.as_ref().filter(|_| *replaces).unwrap_or(&with_own_fault);
+        let lane = DropLane::new(&written.document, run, fault, lane.map(ProcessId))?;
+        searches.push(BandSearch::of_lanes(run, vec![lane], from, to));
     }
-    Ok(BandSearch::of_lanes(&run, lanes, Span::from_micros(drops.from_us), Span::from_micros(drops.to_us)))
+    searches.into_iter().reduce(BandSearch::followed_by).ok_or_else(|| "There is no lane.".to_owned())
 }
 
 /// A [`Band`] in a message.

@@ -2,7 +2,7 @@
 
 use document::model::{FaultKind, Scenario};
 use document::{Document, Dur, Path, Problem, Problems};
-use editor::{INPUTS_MAX, without_only_fault};
+use editor::{INPUTS_MAX, has_work, without_only_fault};
 use explore::{CommonFault, FaultDrop, PickedFault, Placement, add_common_fault};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
@@ -86,22 +86,27 @@ impl Session {
         self.commit_change(&|document| document.switch(path, value));
     }
 
-    /// Returns the revision that gets a new fault, and its run.
-    pub(crate) fn target_of_drop(self) -> (Shared<ValidDocument>, Shared<Run>) {
+    /// Returns the revision that gets a new fault, and its run. The fault is `on` a process, or else it finds its own target.
+    fn target_of_drop(self, on: Option<&str>) -> (Shared<ValidDocument>, Shared<Run>) {
         let (open, run) = (self.document.get_untracked(), self.run.get_untracked());
         let replaces = self.replaces_fault.get_untracked() && run.inputs_taken <= INPUTS_MAX;
-        match if replaces { without_only_fault(&open) } else { None } {
-            Some(alone) => {
-                let run = simulate(&alone.scenario);
-                (Shared::new(alone), Shared::new(run))
-            }
+        let alone = if replaces { without_only_fault(&open) } else { None };
+        let has_target = |(_, run): &(ValidDocument, Run)| {
+            on.and_then(|name| run.topology.process(name)).is_none_or(|process| has_work(run, process))
+        };
+        let with_run = |alone: ValidDocument| {
+            let run = simulate(&alone.scenario);
+            (alone, run)
+        };
+        match alone.map(with_run).filter(has_target) {
+            Some((alone, run)) => (Shared::new(alone), Shared::new(run)),
             None => (open, run),
         }
     }
 
     /// Returns the document with a fault on a process.
     pub(crate) fn with_fault(self, kind: FaultKind, on: &str, at: SimTime) -> WithFault {
-        let (checked, run) = self.target_of_drop();
+        let (checked, run) = self.target_of_drop(Some(on));
         let sized = FaultDrop::new(&checked.document, &run, PickedFault::Kind(kind), on)?;
         let (dropped, _) = sized.added(at.min(run.horizon()).since(SimTime::ZERO))?;
         Ok((dropped.document, dropped.id))
@@ -109,7 +114,7 @@ impl Session {
 
     /// Returns the document with a fault of a size at which something happens.
     pub(crate) fn with_common_fault(self, fault: CommonFault, near: SimTime) -> WithFault {
-        let (checked, run) = self.target_of_drop();
+        let (checked, run) = self.target_of_drop(None);
         add_common_fault(&checked.document, &run, fault, &Placement::Near(near))
     }
 
@@ -117,8 +122,9 @@ impl Session {
     pub(crate) fn add_fault(self, added: WithFault) {
         match added {
             Ok((document, id)) => {
+                self.notice.set_if_changed(None);
                 if self.commit_with_result(&document) {
-                    self.select_fault(Some(id));
+                    self.select_dropped_fault(id);
                 }
             }
             Err(why) => self.rejection.set(Some(why)),

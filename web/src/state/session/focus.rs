@@ -35,6 +35,23 @@ impl Session {
         self.before_edit.set_if_changed(None);
     }
 
+    /// Returns the selected fault. After an undo, it may no longer exist.
+    pub(crate) fn removable_fault(self) -> Option<String> {
+        self.selected_fault.get().filter(|id| self.document.read().fault_ids().contains(id))
+    }
+
+    /// Selects the fault that the open document has just got.
+    pub(super) fn select_dropped_fault(self, id: String) {
+        self.dropped.set(Some((self.document.get_untracked(), id.clone())));
+        self.select_fault(Some(id));
+    }
+
+    /// Returns the id of the fault whose drop was the latest edit.
+    pub(crate) fn dropped_fault(self) -> Option<String> {
+        let (document, id) = self.dropped.get()?;
+        (document == self.live_document()).then_some(id)
+    }
+
     /// Fits the timeline to the steps, or to the whole run if every detail is shown. An edit alone only widens the view.
     pub(crate) fn fit(self) {
         self.fitted.set_value(Some(self.document.get_untracked()));

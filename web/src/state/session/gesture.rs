@@ -113,7 +113,7 @@ impl Session {
             Effect::AddUndoStep(Evaluated { document, run }) => {
                 self.add_undo_step(&document, run.map(Shared::from))
             }
-            Effect::Select(id) => self.select_fault(Some(id)),
+            Effect::Select(id) => self.select_dropped_fault(id),
             Effect::Reject(problems) => self.reject(problems),
             Effect::Tell(sentence) => self.notice.set(Some(sentence)),
             Effect::AwaitRest(ms) => {
@@ -126,6 +126,7 @@ impl Session {
     /// Begins a gesture, after the end of any other.
     pub(crate) fn begin(self, grip: Grip, new_fault: Option<NewFault>) {
         self.let_go();
+        self.notice.set_if_changed(None);
         let run = self.current_run().map(Shared::into_rc);
         let open = Evaluated { document: self.document.get_untracked().into_rc(), run };
         self.send(Input::Begin { grip, open, new_fault: new_fault.map(Rc::new) });

@@ -21,7 +21,7 @@ pub(crate) use edit::WithFault;
 pub(crate) use editor::ValidDocument;
 pub(crate) use focus::CausalReach;
 use gesture::Gesture;
-pub(crate) use open::{Choice, OpenRequest, decisive_instant};
+pub(crate) use open::{Choice, OpenRequest, decision_in_logs, decisive_instant};
 use save::Baseline;
 use simulate::Simulator;
 pub(crate) use simulate::awaits_test;
@@ -68,6 +68,8 @@ pub(crate) struct Session {
     pub(crate) link_problem: RwSignal<Option<String>>,
     /// Short message, for example after a copy.
     pub(crate) notice: RwSignal<Option<String>>,
+    /// The document after the latest drop, and the id of that fault.
+    dropped: RwSignal<Option<(Shared<ValidDocument>, String)>>,
     /// Invalid text in the document editor, with its errors.
     pub(crate) draft: RwSignal<Option<Draft>>,
     pub(crate) playhead: RwSignal<SimTime>,

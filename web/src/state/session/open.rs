@@ -143,6 +143,7 @@ impl Session {
             link_problem: RwSignal::new(None),
             left: StoredValue::new(None),
             notice: RwSignal::new(None),
+            dropped: RwSignal::new(None),
             draft: RwSignal::new(None),
             playhead,
             view: RwSignal::new(opened.view),
@@ -222,15 +223,25 @@ pub(super) fn checked(text: &str) -> Result<ValidDocument, Problems> {
     Document::parse(text).and_then(ValidDocument::new)
 }
 
-/// Returns the instant at which the playhead starts: the first event of the focus with a good or bad tone, or else
-/// its last step.
+/// Returns the instant at which the playhead starts: the first event of the focus with a good or bad tone, or else the one
+/// that decides about the entry in question, or else its last step.
 pub(crate) fn decisive_instant(run: &Run) -> SimTime {
-    let mut in_focus = run.events.iter().filter(|event| (run.focus.from..=run.focus.to).contains(&event.at));
-    let turns = in_focus.find(|event| matches!(event.tone, Tone::Good | Tone::Bad)).map(|event| event.at);
-    turns
+    turning_point(run)
+        .or_else(|| decision_in_logs(run))
         .or(run.focus.steps.last().map(|step| step.at))
         .unwrap_or_default()
         .clamp(run.focus.from, run.focus.to)
+}
+
+fn turning_point(run: &Run) -> Option<SimTime> {
+    let mut in_focus = run.events.iter().filter(|event| (run.focus.from..=run.focus.to).contains(&event.at));
+    in_focus.find(|event| matches!(event.tone, Tone::Good | Tone::Bad)).map(|event| event.at)
+}
+
+/// Returns the deciding instant of a run whose point is in the servers' logs, and not at a store.
+pub(crate) fn decision_in_logs(run: &Run) -> Option<SimTime> {
+    let question = scenario::system::entry_in_question(run)?;
+    turning_point(run).is_none().then_some(question.decided)
 }
 
 /// Widens a view to whole milliseconds, for a short link.
