@@ -15,7 +15,7 @@ use crate::placement::Obstacle;
 
 /// Width of a chip without a text, and the room beside a text.
 const NARROW: f64 = 7.0;
-const PADDING: f64 = 5.0;
+const PADDING: f64 = 4.0;
 /// Width of the mark for the commit of entries that decide no grant.
 const SMALL_COMMIT: f64 = 8.0;
 
@@ -49,15 +49,19 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: &Run) {
     let has_room = writes.len() as f64 * NARROW <= builder.layout.plot.w * servers as f64;
     let shows_all = has_room && builder.shows_whole_protocol();
     let shown = Shown { run, named: (!shows_all).then(|| entries_of_steps(run)) };
-    for commit in logs.commits_between(scale.from(), scale.to()) {
-        commit_mark(builder, &shown, commit);
-    }
+
     // A chip's text can cover the places of later ones, so the strong ones come first.
     let is_strong = |write: &usize| {
         shown.main_of(&logs.writes[*write].entries).is_some_and(|entry| shown.entry(entry).decides_grant())
     };
     let (strong, pale): (Vec<usize>, Vec<usize>) = writes.clone().partition(is_strong);
-    for write in strong.into_iter().chain(pale) {
+    for write in strong {
+        chip(builder, &shown, write);
+    }
+    for commit in logs.commits_between(scale.from(), scale.to()) {
+        commit_mark(builder, &shown, commit);
+    }
+    for write in pale {
         chip(builder, &shown, write);
     }
     builder.servers.protocol.chips.reverse();

@@ -210,7 +210,7 @@ fn only_a_zoom_or_every_detail_adds_to_the_entries_and_messages_of_the_steps() {
     for (variant, arrows, chips) in
         [(None, 7, 3), (Some("cut-off"), 8, 4), (Some("behind"), 9, 3), (Some("paused"), 1, 0)]
     {
-        let (run, layout) = chapter(variant);
+        let (_, layout) = chapter(variant);
         assert_eq!((layout.arrows().count(), layout.chips().count()), (arrows, chips), "{variant:?}");
         assert!(layout.arrows().all(|arrow| arrow.message.prominence >= Prominence::Strong));
     }

@@ -7,7 +7,7 @@ use kernel::{ProcessId, SimTime};
 use super::named::entry_in_question;
 use super::{LogEntry, Moment, Node, ServerView, SystemView, entry_name, servers};
 use crate::judge::facts::{Ending, ServerRole};
-use crate::judge::logs::ServerLogs;
+
 use crate::present::run::Run;
 use crate::words::phrases::instant;
 use crate::world::topology::Group;
@@ -69,12 +69,12 @@ pub fn log_table(run: &Run, at: SimTime) -> Option<LogTable> {
     let granted = run.facts.leases.partition_point(|lease| lease.granted <= moment.at);
     let marked = in_question.or_else(|| logs.entry_of(granted.checked_sub(1)?));
 
-    let stored = if has_commits { servers::stored_entries(moment) } else { stored_grants(moment) };
-    let mut all_slots = stored.iter().flatten();
-    let marked_index = marked.and_then(|entry| {
-        let of_raft = logs.entries[entry].id.map(|id| id.index);
-        of_raft.or_else(|| Some(all_slots.find(|slot| slot.entry == entry)?.index))
-    });
+    let (stored, marked_index) = if has_commits {
+        (servers::stored_entries(moment), marked.and_then(|entry| Some(logs.entries[entry].id?.index)))
+    } else {
+        let StoredGrants { of_servers, indices } = stored_grants(moment);
+        (of_servers, marked.and_then(|entry| indices.get(entry).copied()))
+    };
     let row = |(server, slots): (ProcessId, &Vec<Slot>)| {
         let is_near = |slot: &Slot| marked_index.is_some_and(|index| index.abs_diff(slot.index) <= AROUND);
         let (earlier, tail) = slots.split_at(slots.len().saturating_sub(TAIL));
@@ -102,7 +102,7 @@ pub fn log_table(run: &Run, at: SimTime) -> Option<LogTable> {
 #[derive(Clone, Copy)]
 pub(super) struct Slot {
     pub(super) index: u64,
-    /// Index in [`ServerLogs::entries`].
+    /// Index among all entries of the run.
     pub(super) entry: usize,
 }
 
@@ -120,9 +120,15 @@ fn cell(Moment { run, at }: Moment<'_>, Slot { index, entry }: Slot) -> LogCell 
     }
 }
 
-/// Returns the grants that each server of Redis has stored. A grant follows the last one of the server that has issued it.
-fn stored_grants(Moment { run, at }: Moment<'_>) -> Vec<Vec<Slot>> {
-    let logs: &ServerLogs = run.logs();
+/// The grants that the servers of Redis have stored.
+struct StoredGrants {
+    of_servers: Vec<Vec<Slot>>,
+    /// The index of each entry. A grant follows the last one of the server that has issued it.
+    indices: Vec<u64>,
+}
+
+fn stored_grants(Moment { run, at }: Moment<'_>) -> StoredGrants {
+    let logs = run.logs();
     let servers: Vec<ProcessId> =
         run.topology.group(Group::LockService).map(|server| server.process).collect();
     let mut stored: Vec<Vec<Slot>> = vec![Vec::new(); servers.len()];
@@ -146,7 +152,7 @@ fn stored_grants(Moment { run, at }: Moment<'_>) -> Vec<Vec<Slot>> {
     for (server, slots) in servers.iter().zip(&mut stored) {
         slots.retain(|slot| forgotten(slot, at) != Some(*server));
     }
-    stored
+    StoredGrants { of_servers: stored, indices }
 }
 
 impl LogTable {

@@ -59,7 +59,7 @@ impl<'a> Narrator<'a> {
         let before = step.gap.map(|gap| self.gap(gap)).or(delay).map(|text| format!("Before that, {text}."));
         let total = step.group.as_ref().and_then(|group| writes::total(self.run, group, step.fact.process));
         let commit = matches!(step.log_event, Some(LogEvent::Committed { .. }))
-            .then(|| "Only then had a majority confirmed its entry.".to_owned());
+            .then(|| "The grant had waited until a majority had its entry.".to_owned());
         let token = step.token.map(|fate| self.token_fate(fate));
         let sentences = [Some(joined.sentence()), self.crash_in_pause(step), before, token.or(commit), total];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
