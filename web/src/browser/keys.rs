@@ -39,8 +39,9 @@ pub(crate) fn pressed(
             session.select_fault(None);
         }
         "Delete" | "Backspace"
-            if !in_field(event)
+            if !is_within(event, "input, select, textarea, [contenteditable]")
                 && !control
+                && !untrack(|| session.is_held())
                 && let Some(id) = untrack(|| session.removable_fault()) =>
         {
             session.remove_fault(&id);

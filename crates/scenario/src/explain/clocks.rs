@@ -3,7 +3,7 @@
 use document::model::FaultKind;
 use kernel::{ProcessId, RecordId, SimTime};
 
-use crate::judge::facts::{Block, Ending, Facts, Lease, Write, WrongClock};
+use crate::judge::facts::{Block, Ending, Facts, FaultTarget, Lease, Write, WrongClock};
 use crate::world::topology::{Group, Topology};
 
 /// Returns the record of a process's wrong clock. An offset matters only to the wall clock.
@@ -12,6 +12,18 @@ fn wrong_clock(facts: &Facts, topology: &Topology, process: ProcessId, is_wall: 
     let is_wrong =
         |clock: &&WrongClock| clock.host == host && (clock.drift_ppm != 0 || (is_wall && clock.offset != 0));
     facts.wrong_clocks.iter().find(is_wrong).map(|clock| clock.record)
+}
+
+/// Returns true if a process's wall clock is right from the start until an instant.
+pub(super) fn has_exact_clock(
+    facts: &Facts,
+    topology: &Topology,
+    process: ProcessId,
+    until: SimTime,
+) -> bool {
+    let on_host = FaultTarget::Host(topology.host_of(process));
+    wrong_clock(facts, topology, process, true).is_none()
+        && !facts.blocks.iter().any(|block| block.target == on_host && block.from <= until)
 }
 
 /// Returns records of wrong clocks and clock faults, if a comparison with one of these clocks

@@ -4,6 +4,7 @@ use document::model::{FaultKind, Lock, Reads, Shape};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Explainer;
+use super::clocks::has_exact_clock;
 use super::course::restarted_by;
 use crate::judge::assessment::Assessor;
 use crate::judge::facts::{
@@ -67,17 +68,21 @@ impl<'a> Explainer<'a> {
 
     fn lacks_renewals(&self, term: &LeaderTerm) -> bool {
         let Some(lease) = self.subject.lease else { return false };
+        // With a wrong clock, the two servers disagree even about the same deadline.
+        let is_exact = |server| has_exact_clock(self.facts, self.topology, server, term.from);
         let is_valid_renewal = |deadline: &Deadline| {
             deadline.by == DeadlineBy::Renewal
                 && deadline.server != term.process
                 && deadline.until > term.from
+                && is_exact(deadline.server)
+                && is_exact(term.process)
         };
         (lease.ended, lease.ended_by) == (Some((term.from, Ending::Expired)), term.process)
             && lease.deadlines.iter().any(is_valid_renewal)
     }
 
     /// Returns the first campaign during a partition that leaves the candidate and a waiting worker without a majority,
-    /// with the number of servers on their side.
+    /// with the number of servers that can vote for it.
     pub(super) fn campaign_without_majority(&self, block: &Block) -> Option<(&'a Campaign, usize)> {
         let (FaultKind::Partition, FaultTarget::Links(links)) = (self.kind(block), &block.target) else {
             return None;
@@ -100,7 +105,25 @@ impl<'a> Explainer<'a> {
         let during = facts.campaigns.iter().filter(|campaign| lasting.contains(&campaign.from));
         let campaign =
             during.filter(|campaign| lacks_majority(campaign.process)).find(keeps_worker_waiting)?;
-        Some((campaign, reached_by(campaign.process)))
+        let voters = servers().filter(|server| self.can_vote(server.process, campaign));
+        Some((campaign, voters.count()))
+    }
+
+    /// Returns true if a server runs when a campaign begins, and no partition separates it from the candidate.
+    fn can_vote(&self, server: ProcessId, campaign: &Campaign) -> bool {
+        let (host, candidate) = (self.topology.host_of(server), self.topology.host_of(campaign.process));
+        let separates = |block: &Block| match (self.kind(block), &block.target) {
+            (FaultKind::Partition, FaultTarget::Links(links)) => {
+                links.contains(&(host, candidate)) || links.contains(&(candidate, host))
+            }
+            _ => false,
+        };
+        let mut blocks =
+            self.facts.blocks.iter().filter(|block| block.overlaps(campaign.from, campaign.from));
+        let is_stopped = self.facts.in_force(server, campaign.from, self.topology).any(|fault| {
+            fault.kind.is_crash() || matches!(fault.kind, FaultKind::Pause | FaultKind::Suspend)
+        });
+        !is_stopped && !blocks.any(separates)
     }
 
     fn forgets_lease(&self, term: &LeaderTerm) -> bool {

@@ -153,6 +153,8 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
         if state == BeliefState::Stale && is_named {
             let texts = if builder.scene.terms.is_queue {
                 ["still thinks it has the message", "thinks it has it", "unaware"]
+            } else if belief.lease.is_none() {
+                ["thinks it holds the lock, without a grant", "thinks it holds", "unaware"]
             } else {
                 ["still thinks it holds the lock", "thinks it holds", "unaware"]
             };

@@ -194,11 +194,16 @@ fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
 /// Says how few servers ever get an entry, beside the chip of the leader that has created it.
 fn label_missing_commit(builder: &mut LayoutBuilder<'_>, run: &Run, index: usize, chip: Rect) {
     let (entry, copies) = (&run.logs().entries[index], run.logs().servers_with(index, run.end()).len());
-    let counted = format!("{copies} of {}", run.topology.group(Group::LockService).count());
+    let servers = run.topology.group(Group::LockService).count();
+    let counted = format!("{copies} of {servers}");
     // Felix can grant a lock without the commit.
     let result = if entry.lease.is_none() { "no grant" } else { "not committed" };
-    let texts = [&*format!("only {counted}: {result}"), &format!("{counted}: {result}"), result];
-    builder.label_event(chip, hue_of(builder, entry), 1, &texts);
+    let (long, short) = if 2 * copies > servers {
+        (format!("{counted} have it, but no commit"), "no commit".to_owned())
+    } else {
+        (format!("only {counted}: {result}"), format!("{counted}: {result}"))
+    };
+    builder.label_event(chip, hue_of(builder, entry), 1, &[&long, &short, result]);
 }
 
 /// Joins the chip of each entry that a write drops to that write.

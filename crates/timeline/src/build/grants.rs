@@ -3,7 +3,7 @@
 use document::limits::DURATION_MAX;
 use document::text::{possessive, rounded_length};
 use kernel::{SimTime, Span};
-use scenario::facts::{Deadline, DeadlineBy, Ending, GrantCopy, Lease};
+use scenario::facts::{Deadline, DeadlineBy, Ending, FaultTarget, GrantCopy, Lease};
 use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::{FocusStep, Group, StepSubject};
 
@@ -111,6 +111,8 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
         _ if copies > 0 => format!("{short}: {} of {servers} keys", copies.min(servers)),
         [] => format!("{short}, no expiry"),
         [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
+        // The bar is then not as long as the lease that was granted.
+        [first] if meets_clock_fault(scene, first) && expired_early(scene, lease).is_none() => short.clone(),
         [first] => {
             let granted = first.until.since(first.set) + expired_early(scene, lease).unwrap_or_default();
             format!("{short}, {}", rounded_length(granted))
@@ -126,6 +128,14 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     };
     let texts = [&*long, &short, worker];
     builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+}
+
+fn meets_clock_fault(scene: &Scene<'_>, deadline: &Deadline) -> bool {
+    let of_server = FaultTarget::Host(scene.topology.host_of(deadline.server));
+    scene.facts.blocks.iter().any(|block| {
+        let has_ended = block.until.is_some_and(|until| until < deadline.set);
+        block.target == of_server && block.from < deadline.until && !has_ended
+    })
 }
 
 /// Returns the time by which a server's clock has cut a lease short.

@@ -4,6 +4,7 @@ use document::Document;
 use fencepost_tests::documents::of_explanation as input;
 use fencepost_tests::explained::text_of;
 use fencepost_tests::{golden, played};
+use scenario::focus::{FocusMark, MarkSubject};
 use scenario::{Move, Run, StepSubject, simulate};
 
 use super::truth::story;
@@ -75,6 +76,35 @@ fn a_grant_that_was_never_used_is_a_step() {
 }
 
 #[test]
+fn a_server_that_is_down_does_not_count_as_reached() {
+    let voters = |faults: &str| {
+        let settings = [("worker.A.start", "0s"), ("worker.B.start", "0.6s"), ("fault", faults)];
+        let run = played("minority", None, &settings).explained();
+        let reached = |mark: &FocusMark| match mark.subject {
+            MarkSubject::VotesMissing { reached } => Some(reached),
+            _ => None,
+        };
+        run.focus.marks.iter().find_map(reached)
+    };
+    let cut = "{id='p',kind='partition',from=['n4','n5','B'],to=['n1','n2','n3'],at='0.5s',for='12s'}";
+    assert_eq!(voters(&format!("[{cut}]")), Some(2));
+    assert_eq!(voters(&format!("[{cut},{{id='c',kind='crash',on='n4',at='0.2s'}}]")), Some(1));
+}
+
+/// A replica that has every renewal, and a wall clock that is ahead.
+fn replica_ahead() -> Run {
+    let faults = "[{id='f',kind='failover',at='5.5s'},{id='j',kind='clock-jump',on='n2',at='5.6s',by='10s'}]";
+    played("lost-token", None, &[("lock.lag", "0s"), ("fault", faults)]).explained()
+}
+
+/// A term with a second grant that its leader never learns of.
+fn term_with_unused_grant() -> Run {
+    let faults = "[{id='a',kind='failover',at='1327ms'},\
+                  {id='b',kind='partition',from=['n3','r3'],to=['n1','n2'],for='5585ms',at='9080ms'}]";
+    played("raft", None, &[("fault", faults)]).explained()
+}
+
+#[test]
 fn after_a_drop_a_wait_follows_what_the_fault_did() {
     let run = fast_waiter();
     let id = &*run.topology.faults.last().unwrap().id;
@@ -105,6 +135,8 @@ fn the_sentences_are_those_of_the_golden_file() {
         early_failover(),
         played("lost-token", Some("later"), &[]).explained(),
         simulate(&Document::parse(DEPLOY).unwrap().scenario().unwrap()).explained(),
+        replica_ahead(),
+        term_with_unused_grant(),
     ]);
     let section = |run: &Run| format!("# {}\n{}{}\n", run.scenario.title, text_of(run), run.headline.outlook);
     let sections: Vec<String> = runs.iter().map(section).collect();

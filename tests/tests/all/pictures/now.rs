@@ -11,7 +11,7 @@ use locks::{AnyService, Server};
 use scenario::facts::{LeaseFate, ServerRole, Succession, failovers};
 use scenario::system::{self, ServiceLease, SystemView, WorkerState};
 use scenario::{Run, simulate};
-use timeline::now::{NowOptions, layout};
+use timeline::now::{NowOptions, layout_with_logs};
 use timeline::{Scene, caption};
 
 fn ms(millis: u64) -> SimTime {
@@ -37,9 +37,10 @@ fn with_failover(lock: &str, at: u64, span: u64) -> Run {
 }
 
 /// Checks that the texts lie apart and within the picture. Returns the heights of the pictures.
-fn check_texts(view: &SystemView, name: &str) -> [f64; 3] {
+fn check_texts(run: &Run, view: &SystemView, name: &str) -> [f64; 3] {
+    let logs = system::log_table(run, view.at);
     [300.0, 370.0, 600.0].map(|width| {
-        let picture = layout(view, &NowOptions { width, type_scale: 1.0 });
+        let picture = layout_with_logs(view, logs.as_ref(), &NowOptions { width, type_scale: 1.0 });
         for (nth, text) in picture.texts.iter().enumerate() {
             let rect = text.rect;
             let is_inside =
@@ -99,10 +100,10 @@ fn check_roles(run: &Run, view: &SystemView, name: &str) {
 fn check_run(run: &Run, name: &str) {
     let campaigns = run.facts.campaigns.iter().map(|campaign| campaign.from);
     let instants: BTreeSet<SimTime> = run.events.iter().map(|event| event.at).chain(campaigns).collect();
-    let heights = check_texts(&system::view(run, SimTime::ZERO, true), name);
+    let heights = check_texts(run, &system::view(run, SimTime::ZERO, true), name);
     for at in instants {
         let view = system::view(run, at, true);
-        assert_eq!(check_texts(&view, name), heights, "{name}: the height changes at {at:?}");
+        assert_eq!(check_texts(run, &view, name), heights, "{name}: the height changes at {at:?}");
         check_roles(run, &view, name);
         assert!(view.sentence.ends_with('.'), "{name}: {}", view.sentence);
     }

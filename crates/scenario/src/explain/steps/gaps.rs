@@ -91,7 +91,8 @@ impl<'a> Explainer<'a> {
                 leases.iter().find(|one| (one.worker, one.granted) == (by, fact.at))
             }
             Event::NewLeader(leader) if self.topology.tokens_are_terms => {
-                leases.iter().rfind(|one| one.token == Some(leader.term.term))
+                let mut of_term = leases.iter().filter(|one| one.token == Some(leader.term.term));
+                of_term.find(|one| one.is_known_to_holder())
             }
             _ => None,
         })

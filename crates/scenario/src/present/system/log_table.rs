@@ -133,19 +133,28 @@ fn stored_grants(Moment { run, at }: Moment<'_>) -> StoredGrants {
         run.topology.group(Group::LockService).map(|server| server.process).collect();
     let mut stored: Vec<Vec<Slot>> = vec![Vec::new(); servers.len()];
     let mut indices: Vec<u64> = Vec::new();
+    let ends = run.facts.leases.iter().filter_map(|lease| lease.ended);
+    let losses: Vec<SimTime> = ends.filter(|(_, how)| *how == Ending::Forgotten).map(|(at, _)| at).collect();
     let forgotten = |slot: &Slot, until: SimTime| {
         let lease = &run.facts.leases[logs.entries[slot.entry].lease?];
         matches!(lease.ended, Some((ended, Ending::Forgotten)) if ended <= until).then_some(lease.ended_by)
     };
+    let is_forgotten_between =
+        |from: SimTime, until: SimTime| losses.iter().any(|at| (from..=until).contains(at));
+    let mut last_writes = vec![SimTime::ZERO; servers.len()];
     for write in &logs.writes[logs.writes_between(SimTime::ZERO, at)] {
         let Some(own) = servers.iter().position(|server| *server == write.server) else { continue };
         // A server that takes part again has the state of the one that has lost the grant.
-        stored[own].retain(|slot| forgotten(slot, write.at).is_none());
+        if is_forgotten_between(last_writes[own], write.at) {
+            stored[own].retain(|slot| forgotten(slot, write.at).is_none());
+        }
+        last_writes[own] = write.at;
         for &entry in &write.entries {
             if entry == indices.len() {
                 indices.push(stored[own].last().map_or(1, |last| last.index + 1));
             }
-            stored[own].retain(|slot| slot.index < indices[entry]);
+            let kept = stored[own].partition_point(|slot| slot.index < indices[entry]);
+            stored[own].truncate(kept);
             stored[own].push(Slot { index: indices[entry], entry });
         }
     }
