@@ -98,7 +98,9 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
     let grants = facts.leases.iter().map(|lease| (lease.worker, lease.granted));
     if has(&["that began"]) && clause.ends_with("began") {
         faults.collect()
-    } else if has(&["the entry reached"]) {
+    } else if has(&["asked for votes"]) {
+        facts.campaigns.iter().map(|campaign| (campaign.process, campaign.from)).collect()
+    } else if has(&["the entry reached"]) || (has(&[" replaced "]) && clause.ends_with("entry")) {
         let replacements = run.logs().writes.iter().filter(|write| !write.replaced.is_empty());
         replacements.map(|write| (write.server, write.at)).collect()
     } else if has(&[" stored "]) && clause.ends_with("request") {
