@@ -1,13 +1,14 @@
 //! `fencepost new`: prints the document for a system that flags describe.
 
+use std::ffi::OsStr;
 use std::path::PathBuf;
 
 use anyhow::{Result, bail};
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use clap::{Args, ValueEnum};
-use document::Dur;
+use clap::builder::{PossibleValue, PossibleValuesParser, StringValueParser, TypedValueParser};
+use clap::{Arg, Args, Command, ValueEnum};
 use document::lint::Rule;
 use document::new_document::{Incident, LockChoice, STORES, System, Workload};
+use document::{Dur, Value};
 
 use crate::CommandOutcome;
 use crate::output::{print_warning, write_output};
@@ -18,7 +19,7 @@ pub(crate) struct NewArgs {
     #[arg(value_parser = workloads())]
     workload: Workload,
     /// Client library, or a service such as redis or message-queue [default: a usual one for the workload]
-    #[arg(long, alias = "client", value_name = "NAME", value_parser = locks())]
+    #[arg(long, alias = "client", value_name = "NAME", value_parser = Locks)]
     lock: Option<&'static LockChoice>,
     /// Duration of the lease, or `never`; for Kafka, max.poll.interval.ms [default: the product's]
     #[arg(long, alias = "ttl", value_name = "DURATION")]
@@ -26,6 +27,12 @@ pub(crate) struct NewArgs {
     /// Time without a renewal after which the client gives up its lock, before the lease ends [default: the library's]
     #[arg(long, value_name = "DURATION")]
     give_up: Option<Dur>,
+    /// The client renews the lease until one renewal fails, and does not tell the worker
+    #[arg(long, conflicts_with = "give_up")]
+    renewals_stop_after_error: bool,
+    /// The job's transaction commits after the release of the lock
+    #[arg(long)]
+    commit_after_release: bool,
     /// Duration of the job, 100ms to 48h; for a leader, the time between its writes [default: a part of the lease]
     #[arg(long, value_name = "DURATION")]
     job: Option<Dur>,
@@ -104,10 +111,35 @@ fn workloads() -> impl TypedValueParser<Value = Workload> {
     names.try_map(|name| Workload::named(&name).ok_or("unknown workload"))
 }
 
-fn locks() -> impl TypedValueParser<Value = &'static LockChoice> {
-    let values =
-        LockChoice::all().iter().map(|lock| PossibleValue::new(lock.name.as_str()).help(&lock.title));
-    PossibleValuesParser::new(values).try_map(|name| LockChoice::named(&name).ok_or("unknown lock"))
+/// Reads `--lock`. The error for another name leads to the product's model, and does not list all locks.
+#[derive(Clone)]
+struct Locks;
+
+impl TypedValueParser for Locks {
+    type Value = &'static LockChoice;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<Self::Value, clap::Error> {
+        let named = |name: String| LockChoice::named(&name).ok_or_else(|| lock_hint(&name));
+        StringValueParser::new().try_map(named).parse_ref(command, arg, value)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        let value = |lock: &'static LockChoice| PossibleValue::new(lock.name.as_str()).help(&lock.title);
+        Some(Box::new(LockChoice::all().iter().map(value)))
+    }
+}
+
+fn lock_hint(name: &str) -> String {
+    match LockChoice::search(name) {
+        Some((_, Some(stand_in))) => stand_in.hint(),
+        Some((lock, None)) => format!("did you mean `{}`?", lock.name),
+        None => format!("{} `fencepost new --help` lists all locks", LockChoice::NOT_FOUND),
+    }
 }
 
 pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
@@ -120,6 +152,8 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
     system.lock = args.lock.unwrap_or(system.lock);
     system.lease = args.lease.unwrap_or_default();
     system.give_up = args.give_up.map(Into::into);
+    system.stops_renewing_after_error = args.renewals_stop_after_error;
+    system.commits_after_release = args.commit_after_release;
     system.job = args.job.map(Into::into);
     system.every = args.every.map(Into::into);
     system.does = args.does.unwrap_or_default();
@@ -142,7 +176,11 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
     }
     system.incident_length = args.length.map(Into::into);
     let document = system.document()?;
-    for finding in document.lint(&document.scenario()?) {
+    let scenario = document.scenario()?;
+    if let Some(about) = document.at("about").and_then(Value::as_str) {
+        print_warning(about);
+    }
+    for finding in document.lint(&scenario) {
         if finding.rule == Rule::AdjustedLease {
             print_warning(&finding.problem.message);
         }

@@ -28,7 +28,7 @@ const ENUMS: [(&str, &str); 11] = [
     ("faults", "FaultKind"),
     ("target", "Target"),
     ("purpose", "Purpose"),
-    ("client", "Library"),
+    ("client", "PresetName"),
 ];
 const DURATIONS: [&str; 4] = ["least", "most", "unit", "minus"];
 const FRACTIONS: [&str; 3] = ["share", "at_least", "most_of_lease"];

@@ -18,7 +18,8 @@ use crate::literal::{Literals, pascal_case};
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Keys at the top of a file. The compiler checks those of its tables.
-const KEYS: [&str; 25] = [
+const KEYS: [&str; 26] = [
+    "extends",
     "title",
     "about",
     "names",
@@ -31,7 +32,7 @@ const KEYS: [&str; 25] = [
     "behavior",
     "fixed_behavior",
     "other_remedy",
-    "has_own_server",
+    "server",
     "measured",
     "outdated",
     "not_modelled",
@@ -46,6 +47,9 @@ const KEYS: [&str; 25] = [
     "new",
 ];
 
+/// Keys that a file does not take from the preset that it extends.
+const OWN_KEYS: [&str; 6] = ["names", "signs", "hints", "new", "sample", "measured"];
+
 /// The file of a product.
 struct File {
     name: String,
@@ -55,12 +59,20 @@ struct File {
 }
 
 impl File {
-    fn read(path: &Path, is_preset: bool) -> Result<Self> {
+    /// Reads a file, which can extend one of the `libraries`.
+    fn read(path: &Path, is_preset: bool, libraries: &[Self]) -> Result<Self> {
         let failed = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
         let text = fs::read_to_string(path).map_err(|error| failed(&error))?;
-        let table: Table = text.parse().map_err(|error| failed(&error))?;
+        let mut table: Table = text.parse().map_err(|error| failed(&error))?;
         if let Some(key) = table.keys().find(|key| !KEYS.contains(&key.as_str())) {
             return Err(failed(&format!("unknown key `{key}`")).into());
+        }
+        if let Some(extended) = table.get("extends") {
+            let library = libraries.iter().find(|library| extended.as_str() == Some(&library.name));
+            let library = library.ok_or_else(|| failed(&"`extends` needs a name in presets.txt"))?;
+            for (key, value) in library.table.iter().filter(|(key, _)| !OWN_KEYS.contains(&key.as_str())) {
+                table.entry(key).or_insert_with(|| value.clone());
+            }
         }
         let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         let behavior = Behavior::read(&table).map_err(|why| failed(&why))?;
@@ -96,7 +108,7 @@ impl File {
     }
 
     fn product(&self) -> Result<String> {
-        let kept = "title version source services has_own_server measured outdated fixed_behavior not_modelled other_remedy setting";
+        let kept = "title version source services server measured outdated fixed_behavior not_modelled other_remedy setting";
         let mut fields = self.table.clone();
         fields.retain(|key, _| kept.split(' ').any(|kept| kept == key));
         fields.insert("remedy".to_owned(), self.entries("remedy", "kind"));
@@ -147,19 +159,31 @@ fn merge(table: &mut Table, other: &Table) {
     }
 }
 
-/// Returns the enum `Library`.
-fn library(presets: &[File]) -> String {
-    let mut code = String::from(
-        "/// Client library whose behavior a worker has.\n\
-         #[derive(Clone, Copy, Debug, PartialEq, Eq, derive::Read)]\n\
-         #[cfg_attr(feature = \"schema\", derive(schemars::JsonSchema))]\n\
-         #[serde(rename_all = \"kebab-case\")]\n\
-         pub enum Library {\n",
-    );
-    for preset in presets {
-        let _ = writeln!(code, "#[doc = {:?}]\n{},", preset.text("about"), pascal_case(&preset.name));
+/// Returns an enum with a variant for each file.
+fn variants(head: &str, files: &[File]) -> String {
+    let mut code = format!("/// Client library whose behavior a worker has.\n{head} {{\n");
+    for file in files {
+        let _ = writeln!(code, "#[doc = {:?}]\n{},", file.text("about"), pascal_case(&file.name));
     }
     code + "}\n"
+}
+
+/// Returns the enum `Library` of the first `released` presets, and the enum `PresetName` of all.
+fn enums(presets: &[File], released: usize) -> String {
+    let libraries = &presets[..released];
+    let all: Vec<String> =
+        libraries.iter().map(|file| format!("Self::{}", pascal_case(&file.name))).collect();
+    let all = format!(
+        "impl Library {{\n/// All variants in their order.\npub const ALL: [Self; {released}] = [{}];\n}}\n",
+        all.join(", ")
+    );
+    let head_of_names = "#[derive(Clone, Copy, Debug, PartialEq, Eq, derive::Read)]\n\
+        #[cfg_attr(feature = \"schema\", derive(schemars::JsonSchema), schemars(rename = \"Library\"))]\n\
+        #[serde(rename_all = \"kebab-case\")]\n\
+        pub(crate) enum PresetName";
+    variants("#[derive(Clone, Copy, Debug, PartialEq, Eq)]\npub enum Library", libraries)
+        + &all
+        + &variants(head_of_names, presets)
 }
 
 /// Returns a constant with one item for each file.
@@ -170,7 +194,12 @@ fn constant(name: &str, item: &str, files: &[File], of: &dyn Fn(&File) -> Result
 
 /// Returns the constants of the module `product`.
 fn products(presets: &[File], services: &[File]) -> Result<String> {
+    let extended = |file: &File| match file.text("extends") {
+        "" => Ok("None".to_owned()),
+        name => Ok(format!("Some(Library::{})", pascal_case(name))),
+    };
     Ok([
+        constant("EXTENDED", "Option<Library>", presets, &extended)?,
         constant("PRESETS", "Product", presets, &File::product)?,
         constant("SERVICES", "Product", services, &File::product)?,
         constant("DEFAULTS", "&[Defaults]", presets, &File::defaults)?,
@@ -203,23 +232,43 @@ fn answers(files: &[&File]) -> Result<String> {
     Ok(format!("&[\n{}\n]", answers.join(",\n")))
 }
 
+/// Returns the files of products in a folder, in the order of their names.
+fn paths_in(folder: &Path) -> Result<Vec<PathBuf>> {
+    let mut paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>>>()?;
+    let is_product = |name: &str| !name.starts_with('.') && name != "names";
+    paths.retain(|path| {
+        path.extension().is_some_and(|extension| extension == "toml")
+            && path.file_stem().is_some_and(|name| is_product(&name.to_string_lossy()))
+    });
+    paths.sort();
+    Ok(paths)
+}
+
 fn main() -> Result<()> {
     println!("cargo::rerun-if-changed=products");
     let folder = Path::new("products");
     let names = fs::read_to_string(folder.join("presets.txt"))?;
-    let presets = names.lines().map(|name| File::read(&folder.join(format!("{name}.toml")), true));
-    let presets = presets.collect::<Result<Vec<_>>>()?;
-    let paths = fs::read_dir(folder.join("services"))?.map(|entry| Ok(entry?.path()));
-    let mut paths = paths.collect::<Result<Vec<PathBuf>>>()?;
-    let is_hidden =
-        |path: &PathBuf| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml") && !is_hidden(path));
-    paths.sort();
-    let services = paths.iter().map(|path| File::read(path, false)).collect::<Result<Vec<_>>>()?;
+    let released: Vec<PathBuf> = names.lines().map(|name| folder.join(format!("{name}.toml"))).collect();
+    let mut presets = released.iter().map(|path| File::read(path, true, &[])).collect::<Result<Vec<_>>>()?;
+    for path in paths_in(folder)?.iter().filter(|path| !released.contains(path)) {
+        let file = File::read(path, true, &presets[..released.len()])?;
+        // A run knows only the library, so the name of this preset must not affect it.
+        let extended = presets.iter().find(|library| library.name == file.text("extends"));
+        if file.list("fixed_behavior") != extended.map_or(&[][..], |library| library.list("fixed_behavior")) {
+            return Err(format!(
+                "{}: only a preset in presets.txt can have `fixed_behavior`",
+                path.display()
+            )
+            .into());
+        }
+        presets.push(file);
+    }
+    let services = paths_in(&folder.join("services"))?;
+    let services = services.iter().map(|path| File::read(path, false, &[])).collect::<Result<Vec<_>>>()?;
     let all: Vec<&File> = services.iter().chain(&presets).collect();
 
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    fs::write(out.join("library.rs"), library(&presets))?;
+    fs::write(out.join("library.rs"), enums(&presets, released.len()))?;
     fs::write(out.join("products.rs"), products(&presets, &services)?)?;
     fs::write(out.join("answers.rs"), answers(&all)?)?;
     let others = fs::read_to_string(folder.join("names.toml"))?.parse()?;

@@ -7,9 +7,11 @@
 //!
 //! Sources: DynamoDB's documentation of condition expressions and of TTL.
 
-use kernel::{Map, Mono, Now, Span, StartReason, Wall};
+use kernel::{Map, Mono, Now, ProcessId, Span, StartReason, Wall};
 
 use crate::claim::{ClaimTable, Reply, Request, next_token};
+use crate::kinds::Peer;
+use crate::regions::{Arrived, Item, Region};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Key, Note, Token};
 
@@ -25,6 +27,7 @@ pub struct DynamodbItem {
     deleted_after: Option<Span>,
     /// Rejects claims and renewals that would move the expiry back.
     keeps_latest_expiry: bool,
+    region: Option<Region>,
 }
 
 impl DynamodbItem {
@@ -37,6 +40,7 @@ impl DynamodbItem {
             clock_margin,
             deleted_after,
             keeps_latest_expiry: false,
+            region: None,
         }
     }
 
@@ -44,6 +48,17 @@ impl DynamodbItem {
     #[must_use]
     pub fn keep_latest_expiry(self, keeps_latest_expiry: bool) -> Self {
         Self { keeps_latest_expiry, ..self }
+    }
+
+    /// Returns the same items as one region of a global table, if there is a `region`.
+    #[must_use]
+    pub fn in_region(self, region: Option<Region>) -> Self {
+        Self { region, ..self }
+    }
+
+    fn item(&self, lock: &Key) -> Item {
+        let epoch = self.epochs.get(lock).copied().unwrap_or(self.first);
+        Item::Lease { claim: self.held.get(lock).copied(), epoch }
     }
 
     /// Returns the items that are held, including those that expired without a release.
@@ -77,6 +92,9 @@ impl Service for DynamodbItem {
         if start != StartReason::First {
             self.delete(now, out);
             out.note(Note::Restarted { leases: self.held.leases() });
+            if let Some(region) = &mut self.region {
+                region.resend(now, out);
+            }
         }
     }
 
@@ -84,6 +102,7 @@ impl Service for DynamodbItem {
         let crate::Request::Claim(request) = request else { return };
         self.delete(now, out);
         let lock = request.lock();
+        let before = self.item(lock);
         let until = |ttl, at: Wall| ClockReading::Wall(at + ttl);
         let expiry = self.held.get(lock).map(|claim| claim.deadline).filter(|_| self.keeps_latest_expiry);
         let moves_back = |ttl, at| expiry.is_some_and(|expiry| expiry.is_after(until(ttl, at)));
@@ -108,14 +127,30 @@ impl Service for DynamodbItem {
         let mut epoch = || Some(next_token(epochs, lock, first));
         let reply = self.held.answer((caller.client, request), taken, &until, &mut epoch, out);
         out.reply(caller, reply);
+        let item = self.item(lock);
+        if let Some(region) = self.region.as_mut().filter(|_| item != before) {
+            region.on_write(lock, item, now, out);
+        }
+    }
+
+    fn on_peer_message(&mut self, from: ProcessId, peer: &Peer, _now: Now, out: &mut ServiceOutput) {
+        let arrived = self.region.as_mut().and_then(|region| region.on_message(from, peer, out));
+        if let Some(Arrived { lock, item: Item::Lease { claim, epoch }, replaces_own }) = arrived {
+            self.held.adopt(&lock, claim, replaces_own, out);
+            self.epochs.insert(lock, epoch);
+        }
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {
-        let after = self.deleted_after?;
-        self.held.first_deadline().map(|first| first.due_at(now) + after)
+        let deletion =
+            self.deleted_after.and_then(|after| Some(self.held.first_deadline()?.due_at(now) + after));
+        deletion.into_iter().chain(self.region.as_ref().and_then(Region::next_deadline)).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.delete(now, out);
+        if let Some(region) = &mut self.region {
+            region.on_deadline(now, out);
+        }
     }
 }

@@ -34,6 +34,7 @@ pub mod record;
 pub mod redis;
 pub mod redis_replicated;
 pub mod redlock;
+pub mod regions;
 pub mod replicated;
 pub mod service;
 pub mod zookeeper;

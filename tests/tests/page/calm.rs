@@ -71,6 +71,9 @@ async fn a_lease_is_not_carried_over_to_another_library(page: &Page) {
     page.choose("#new-library", &index("redis-py")).await;
     page.wait_for("no lease", &String::new(), async || page.value("#new-lease").await).await;
     assert!(!page.attrs("#new-lock option", "value").await.contains(&index("patroni:consul")));
+    // The search also chooses a workload that fits.
+    page.keys("#new-search", "oban").await;
+    page.wait_for("Oban", &index("oban"), async || page.value("#new-lock").await).await;
     page.click("#new-close").await;
 }
 

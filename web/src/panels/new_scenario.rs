@@ -43,7 +43,9 @@ impl Form {
             system.give_up = duration(&self.give_up)?;
         } else {
             system.lease.clear();
+            system.stops_renewing_after_error = false;
         }
+        system.commits_after_release &= system.workload != Workload::Leader;
         match system.workload {
             Workload::ScheduledJob => system.every = duration(&self.every)?,
             Workload::ReadModifyWrite => system.does.clear(),
@@ -96,7 +98,7 @@ fn libraries(system: &System) -> Vec<Choice> {
             choices.push(Choice { value, is_chosen: title == chosen, title, about: "" });
         }
     }
-    let has_library = |choice: &Choice| LockChoice::all()[choice.value].library().is_some();
+    let has_library = |choice: &Choice| LockChoice::all()[choice.value].preset().is_some();
     kernel::order::by_key(&mut choices, |choice| (has_library(choice), choice.title.to_ascii_lowercase()));
     choices
 }
@@ -109,7 +111,7 @@ fn locks(system: &System) -> Vec<Choice> {
         about: lock.about(),
         is_chosen: lock.name == system.lock.name,
     };
-    let of_library = fitting(system).filter(|(_, lock)| lock.library() == system.lock.library());
+    let of_library = fitting(system).filter(|(_, lock)| lock.preset() == system.lock.preset());
     let mut choices: Vec<Choice> = of_library.map(choice).collect();
     kernel::order::by_key(&mut choices, |choice| choice.title.to_ascii_lowercase());
     choices
@@ -136,6 +138,28 @@ fn workers(system: &System) -> Vec<Choice> {
         is_chosen: value == system.workers,
     };
     (1..=WORKERS_MAX).map(choice).collect()
+}
+
+/// Returns the answers 0 for no and 1 for yes.
+fn no_or_yes(titles: [&str; 2], is_yes: bool) -> Vec<Choice> {
+    let choice = |(value, title): (usize, &str)| Choice {
+        value,
+        title: title.to_owned(),
+        about: "",
+        is_chosen: value == usize::from(is_yes),
+    };
+    titles.into_iter().enumerate().map(choice).collect()
+}
+
+fn renewals(system: &System) -> Vec<Choice> {
+    no_or_yes(
+        ["As the library does", "The renewals stop, and the work goes on"],
+        system.stops_renewing_after_error,
+    )
+}
+
+fn commits(system: &System) -> Vec<Choice> {
+    no_or_yes(["Before the release", "After the release"], system.commits_after_release)
 }
 
 fn incidents(system: &System) -> Vec<Choice> {
@@ -241,6 +265,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
     view! {
         <form on:submit=move |event| { event.prevent_default(); create(); }>
             <div class="questions">
+                <Search form />
                 <Question id="new-workload" title="What do you have?" form choices=workloads choose=choose_workload />
                 <Question id="new-library" title="Which library?" form choices=libraries
                     choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
@@ -250,6 +275,9 @@ fn Questions(new: NewDialog) -> impl IntoView {
                     attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-give-up" title="It gives up after" form field=|form| &mut form.give_up usual=usual(usual_give_up)
                     attr:hidden=move || !form.read().system.lock.has_lease() />
+                <Question id="new-renewals" title="After a failed renewal" form choices=renewals
+                    choose=|system, value| system.stops_renewing_after_error = value == 1
+                    attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
                 <Text id="new-every" title="It starts every" form field=|form| &mut form.every
                     usual=usual(|document, _| document.get(&Path::worker("A", WorkerKey::EVERY))) attr:hidden=move || !is(Workload::ScheduledJob) />
@@ -258,6 +286,8 @@ fn Questions(new: NewDialog) -> impl IntoView {
                 <Text id="new-store-name" title="It writes to" form field=|form| &mut form.system.store_name
                     usual=usual(|document, _| document.get(&Path::store("0", StoreKey::NAME))) />
                 <Question id="new-store" title="What is that?" form choices=stores choose=|system, value| system.store = &STORES[value] />
+                <Question id="new-commit" title="The write is committed" form choices=commits
+                    choose=|system, value| system.commits_after_release = value == 1 attr:hidden=move || is(Workload::Leader) />
                 <Question id="new-incident" title="What goes wrong?" form choices=incidents choose=choose_incident />
                 <Question id="new-workers" title="Workers" form choices=workers choose=|system, value| system.workers = value />
             </div>
@@ -308,6 +338,40 @@ fn Question(
     let on_choose =
         move |value: String| form.update(|form| choose(&mut form.system, value.parse().unwrap_or_default()));
     view! { <label for=id><b>{title}</b><Options id options chosen on_choose /><span class="hint">{about}</span></label> }
+}
+
+/// A search for a product, which chooses its lock and, if need be, a workload that fits.
+#[component]
+fn Search(form: RwSignal<Form>) -> impl IntoView {
+    let result = RwSignal::new(String::new());
+    let typed = move |event| {
+        let text = event_target_value(&event);
+        let Some((lock, stand_in)) = LockChoice::search(&text) else {
+            result.set(if text.trim().is_empty() {
+                String::new()
+            } else {
+                LockChoice::NOT_FOUND.replace('`', "")
+            });
+            return;
+        };
+        let note =
+            stand_in.filter(|found| !found.note.is_empty()).map(|found| format!(" ({})", found.hint()));
+        result.set(format!("{}{}", lock.title, note.unwrap_or_default()).replace('`', ""));
+        form.update(|form| {
+            if !lock.fits(form.system.workload) {
+                form.system.workload = lock.workload;
+            }
+            form.system.choose_lock(lock);
+        });
+    };
+    view! {
+        <label for="new-search">
+            <b>"Find your product"</b>
+            <input id="new-search" type="search" autocomplete="off" autocapitalize="none" spellcheck="false"
+                placeholder="such as Oban, NATS or MongoDB" on:input=typed />
+            <span id="new-found" class="hint" aria-live="polite">{result}</span>
+        </label>
+    }
 }
 
 /// A text field. An empty one stands for the `usual` value.

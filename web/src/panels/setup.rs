@@ -236,11 +236,19 @@ fn Job(table: Memo<Path>) -> impl IntoView {
 fn Servers() -> impl IntoView {
     let session = Session::from_context();
     let nodes = Memo::new(move |_| session.document.read().scenario.lock.nodes().to_vec());
+    let noun = move || {
+        let kind = session.document.read().scenario.lock.kind();
+        if kind.shape == document::model::Shape::SingleRecord && kind.nodes_max > 1 {
+            "region"
+        } else {
+            "server"
+        }
+    };
     view! {
         <p class="field nodes" hidden=move || nodes.read().is_empty()>
-            <span>"servers "{move || nodes.read().join(", ")}</span>
-            <EditButton label="−" edit=move |document| document.remove_node(&nodes.get()) attr:aria-label="Remove a server" />
-            <EditButton label="+" edit=move |document| document.add_node(&nodes.get()).map(drop) attr:aria-label="Add a server" />
+            <span>{move || format!("{}s {}", noun(), nodes.read().join(", "))}</span>
+            <EditButton label="−" edit=move |document| document.remove_node(&nodes.get()) attr:aria-label=move || format!("Remove a {}", noun()) />
+            <EditButton label="+" edit=move |document| document.add_node(&nodes.get()).map(drop) attr:aria-label=move || format!("Add a {}", noun()) />
         </p>
     }
 }

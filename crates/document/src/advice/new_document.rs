@@ -5,6 +5,7 @@
 mod answers;
 mod fault;
 mod lock_choices;
+mod renewals;
 mod system;
 mod workload;
 
@@ -21,7 +22,7 @@ pub use self::workload::{Workload, WorkloadText};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::{Problem, Problems};
 use crate::document::Document;
-use crate::model::{Library, Lock, Timestamps};
+use crate::model::{Lock, PresetName, Timestamps};
 use crate::syntax::value::Value;
 use crate::text::length;
 use crate::values::duration::Dur;
@@ -43,7 +44,7 @@ pub struct LockPart {
     /// Keys of the section `lock`, as lines of TOML.
     lock: &'static str,
     /// Client library of the workers; `None` for the usual client of the lock service.
-    client: Option<Library>,
+    client: Option<PresetName>,
     /// Seconds until another worker gets the lock of a holder that has become silent. If that takes
     /// hours, the seconds that the scenario takes as its scale.
     takeover: u64,

@@ -5,7 +5,7 @@ use crate::base::text::join_words;
 /// Maximum number of words that a hint lists.
 const LISTED_MAX: usize = 16;
 /// Maximum number of values that a hint lists for a choice. It is above the numbers of kinds and presets.
-const CHOICES_MAX: usize = 32;
+const CHOICES_MAX: usize = 64;
 
 /// Other terms, without dashes, and the corresponding words in documents. The folder `products` has the
 /// settings of products.
@@ -76,8 +76,8 @@ pub(crate) fn key_hint(key: &str, known: &[&str]) -> Option<String> {
         .or_else(|| (!known.is_empty()).then(|| format!("use {}", list(known, "or"))))
 }
 
-/// Returns a hint for a choice among fixed words: all that begin with `word`, else the nearest, else all.
-pub(crate) fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
+/// Returns the known words that begin with `word`.
+pub(crate) fn longer_forms<'a>(word: &str, known: &[&'a str]) -> Vec<&'a str> {
     let start = plain(word);
     let begins = |known: &&str| {
         // A longer form counts, too: "postgresql" for "postgres-row".
@@ -85,7 +85,12 @@ pub(crate) fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
             .split_once('-')
             .is_some_and(|(first, _)| start.starts_with(first) && start.len() <= first.len() + 2)
     };
-    let longer: Vec<&str> = known.iter().copied().filter(begins).collect();
+    known.iter().copied().filter(begins).collect()
+}
+
+/// Returns a hint for a choice among fixed words: all that begin with `word`, else the nearest, else all.
+pub(crate) fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
+    let (start, longer) = (plain(word), longer_forms(word, known));
     if longer.len() > 1 && !known.contains(&start.as_str()) {
         return Some(format!("did you mean {}?", list(&longer, "or")));
     }

@@ -22,12 +22,13 @@ use self::processes::Processes;
 use crate::base::limits::*;
 use crate::base::{Finding, Location};
 use crate::model::Scenario;
+use crate::product::defaults::Stated;
 use crate::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
 /// inherited settings.
-pub(super) fn check(raw: &Scenario, resolved: &Scenario) -> Vec<Finding> {
-    let mut check = Checker::new(raw, resolved);
+pub(super) fn check(raw: &Stated, resolved: &Scenario) -> Vec<Finding> {
+    let mut check = Checker::new(&raw.scenario, resolved);
     check.header();
     check.texts();
     check.counts();
@@ -35,7 +36,7 @@ pub(super) fn check(raw: &Scenario, resolved: &Scenario) -> Vec<Finding> {
     check.network();
     check.lock();
     check.stores();
-    check.workers();
+    check.workers(&raw.presets);
     check.check_waits();
     check.sweepers();
     check.programs();

@@ -10,6 +10,7 @@ use crate::model::{
     Backoff, DisconnectAction, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind, TimeoutAction,
     Wait, WaitSupport, Worker, visit, written_store,
 };
+use crate::product::Preset;
 use crate::values::anchor::ProcessKind;
 
 /// Lock services that store the name of a holder.
@@ -82,12 +83,13 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn workers(&mut self) {
+    /// Checks the workers, each with the preset that it states.
+    pub(super) fn workers(&mut self, presets: &[Option<Preset>]) {
         let workers: Vec<(&Worker, &Worker)> = self.raw.worker.iter().zip(&self.resolved.worker).collect();
         for (index, (raw, resolved)) in workers.into_iter().enumerate() {
             let location = Location::root().key("worker").item(index, Some(&raw.name));
             self.ttl = self.raw.lock.for_worker(resolved).granted_ttl();
-            self.client(&location, raw);
+            self.client(&location, raw, presets[index]);
             self.margin(location.key("margin"), raw);
             self.starts(&location, raw, resolved);
             self.consumer(&location, raw, resolved);
@@ -181,13 +183,19 @@ impl Checker<'_> {
     }
 
     /// Checks the keys that not every lock service supports.
-    fn client(&mut self, location: &Location, worker: &Worker) {
+    fn client(&mut self, location: &Location, worker: &Worker, preset: Option<Preset>) {
         let lock = &self.raw.lock;
         let kind = lock.kind().name;
-        if let Some(library) = worker.client.filter(|library| !library.services().contains(&kind)) {
+        if let Some(library) = preset.filter(|library| !library.services().contains(&kind)) {
             let message = format!("`{}` does not use {kind}", library.name());
             let hint = format!("use it with {}", list(library.services(), "or"));
             self.report_with_hint(location.key("client"), message, Some(hint));
+        }
+        if let Some(preset) = preset.filter(|preset| preset.server().is_some() && lock.has_regions()) {
+            self.report(
+                location.key("client"),
+                format!("`{}` has one server, and no regions", preset.name()),
+            );
         }
         if let Some(ttl) = worker.ttl {
             if lock.clients_choose_ttl() && lock.ttl().0 > Span::ZERO {
@@ -253,7 +261,8 @@ impl Checker<'_> {
             let hint = "give each message workers and a store of its own".to_owned();
             self.report_with_hint(location.key("program"), "a consumer works on one message", Some(hint));
         }
-        if let Some(library) = resolved.client.filter(|_| raw.client.is_some() || raw.ttl.is_some())
+        if let Some(library) =
+            self.resolved.preset_of(resolved).filter(|_| raw.client.is_some() || raw.ttl.is_some())
             && let Some(most) = library.ttl_max().filter(|most| self.ttl.0 > *most)
         {
             let at =

@@ -22,7 +22,7 @@ use crate::base::{
 };
 use crate::check::hints::path_hint;
 use crate::document::{Document, Edit};
-use crate::model::{KINDS, Scenario};
+use crate::model::{KINDS, Scenario, Shape};
 use crate::product::defaults::read_scenario;
 use crate::read::STEP_OPTIONS;
 use crate::syntax::value::{Table, Value, name_of};
@@ -214,8 +214,10 @@ impl Document {
         for key in others {
             lock.remove(&key);
         }
+        // The servers of a cluster do not become regions.
+        let most = if new.shape == Shape::SingleRecord { 1 } else { new.nodes_max };
         let gone = match lock.get_mut("nodes") {
-            Some(Value::Array(nodes)) if nodes.len() > new.nodes_max => nodes.split_off(new.nodes_max),
+            Some(Value::Array(nodes)) if nodes.len() > most => nodes.split_off(most),
             Some(_) | None => Vec::new(),
         };
         if new.nodes_max == 0 {

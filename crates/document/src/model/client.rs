@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use kernel::Span;
 
 use super::{
-    Anchor, FailureAction, GiveUp, Library, Lock, LossAction, PatroniTimeouts, Renew, Scenario, Wait, Worker,
+    Anchor, FailureAction, GiveUp, Lock, LossAction, PatroniTimeouts, Renew, Scenario, Wait, Worker,
     longest_hold, longest_wait, work_in,
 };
 
@@ -120,7 +120,7 @@ impl<'a> Client<'a> {
     pub(crate) fn ttl_min(&self) -> Span {
         let of_patroni =
             |retry_timeout: Span| self.every + retry_timeout.times(2).max(PatroniTimeouts::WATCHDOG_MARGIN);
-        let least = self.worker.client.and_then(Library::ttl_min).unwrap_or_default();
+        let least = self.preset().and_then(crate::product::Preset::ttl_min).unwrap_or_default();
         self.retry_timeout().map_or(Span::ZERO, of_patroni).max(least)
     }
 

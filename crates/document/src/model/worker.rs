@@ -127,6 +127,7 @@ impl Worker {
     }
 
     /// Returns true if the worker sends no token because its client library gives it none.
+    /// [`Scenario::lacks_token`](super::Scenario::lacks_token) also knows the presets outside [`Library`].
     pub fn lacks_token(&self) -> bool {
         self.send_token == Some(false) && self.client.is_some_and(|library| !library.passes_token())
     }

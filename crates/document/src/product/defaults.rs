@@ -4,9 +4,9 @@ use std::sync::OnceLock;
 
 use kernel::Span;
 
-use super::{DEFAULTS, inherit};
+use super::{DEFAULTS, Preset, inherit};
 use crate::base::{Finding, Location};
-use crate::model::{Library, Lock, Scenario, Worker};
+use crate::model::{Lock, PresetName, Scenario, Worker};
 use crate::read::{Reading, read_constant};
 use crate::syntax::value::{Table, Value};
 use crate::values::duration::Dur;
@@ -62,26 +62,25 @@ struct Parsed {
     worker: Worker,
 }
 
-/// Returns `None` if the library does not use this kind of lock service.
-fn parsed(library: Library, lock: &Lock) -> Option<&'static Parsed> {
-    static PARSED: [OnceLock<Vec<Parsed>>; Library::ALL.len()] =
-        [const { OnceLock::new() }; Library::ALL.len()];
+/// Returns `None` if the preset does not use this kind of lock service.
+fn parsed(preset: Preset, lock: &Lock) -> Option<&'static Parsed> {
+    static PARSED: [OnceLock<Vec<Parsed>>; PresetName::ALL.len()] =
+        [const { OnceLock::new() }; PresetName::ALL.len()];
     let parse = |defaults: &'static Defaults| {
         let mut worker: Table = defaults.worker.parse().unwrap_or_default();
-        worker.insert("name", Value::String(library.name().to_owned()));
+        worker.insert("name", Value::String(preset.name().to_owned()));
         let lock = defaults.lock.parse().unwrap_or_default();
         Parsed { defaults, lock, worker: read_constant(&Value::Table(worker)) }
     };
-    let nth = library.services().iter().position(|kind| *kind == lock.kind().name)?;
-    PARSED[library as usize].get_or_init(|| DEFAULTS[library as usize].iter().map(parse).collect()).get(nth)
+    let nth = preset.services().iter().position(|kind| *kind == lock.kind().name)?;
+    PARSED[preset.index()].get_or_init(|| DEFAULTS[preset.index()].iter().map(parse).collect()).get(nth)
 }
 
-/// Fills in the settings that a worker leaves to its client library.
-pub(crate) fn fill(worker: &mut Worker, lock: &Lock) {
-    let Some(library) = worker.client else { return };
-    let Some(parsed) = parsed(library, lock) else { return };
+/// Fills in the settings that a worker leaves to its preset.
+pub(super) fn fill(worker: &mut Worker, preset: Preset, lock: &Lock) {
+    let Some(parsed) = parsed(preset, lock) else { return };
     inherit::fill(worker, &parsed.worker);
-    worker.send_token = worker.send_token.or_else(|| (!library.passes_token()).then_some(false));
+    worker.send_token = worker.send_token.or_else(|| (!preset.passes_token()).then_some(false));
     worker.renew.get_or_insert_default();
     for rule in parsed.defaults.of_lease {
         let value = Dur(rule.of(lock.for_worker(worker).granted_ttl().0));
@@ -99,25 +98,38 @@ impl Worker {
     #[must_use]
     pub fn with_usual_renewals(&self, lock: &Lock) -> Self {
         let mut worker = Self { margin: None, renew: None, ..self.clone() };
-        fill(&mut worker, lock);
+        if let Some(library) = self.client {
+            fill(&mut worker, Preset::of(library), lock);
+        }
         worker
     }
 }
 
+/// A scenario as its document states it, before its workers inherit anything.
+#[derive(Clone)]
+pub(crate) struct Stated {
+    pub(crate) scenario: Scenario,
+    /// The key `client` of each worker.
+    pub(crate) presets: Vec<Option<Preset>>,
+}
+
 /// Reads a tree as a scenario, whose lock has the defaults of its preset. Marks the duration at `varied` as varied.
-pub(crate) fn read_scenario(root: &Value, varied: Option<Location>) -> Result<Scenario, Vec<Finding>> {
+pub(crate) fn read_scenario(root: &Value, varied: Option<Location>) -> Result<Stated, Vec<Finding>> {
     let reading = Reading::new(root, varied);
     let mut scenario = Scenario { utc_offset: reading.utc_offset(), ..reading.read(root, None) };
     reading.check(root)?;
-    if let Some(lock) = root.get("lock").and_then(|stated| filled_lock(&scenario, stated.as_table()?)) {
+    let preset_of = |index| Preset::named(root.get("worker")?.item(index)?.get("client")?.as_str()?);
+    let presets: Vec<Option<Preset>> = (0..scenario.worker.len()).map(preset_of).collect();
+    let stated_lock = root.get("lock").and_then(Value::as_table);
+    if let Some(lock) = stated_lock.and_then(|stated| filled_lock(&scenario.lock, &presets, stated)) {
         scenario.lock = reading.read(&lock, Some("lock"));
     }
-    reading.check(root).map(|()| scenario)
+    reading.check(root).map(|()| Stated { scenario, presets })
 }
 
 /// Returns the section `lock` with the defaults of the first worker's product; `None` if they add nothing.
-fn filled_lock(scenario: &Scenario, stated: &Table) -> Option<Value> {
-    let parsed = scenario.worker.iter().find_map(|worker| parsed(worker.client?, &scenario.lock))?;
+fn filled_lock(lock: &Lock, presets: &[Option<Preset>], stated: &Table) -> Option<Value> {
+    let parsed = presets.iter().flatten().find_map(|preset| parsed(*preset, lock))?;
     let is_excluded = |key: &str| key != "ttl" && stated.get(parsed.defaults.unless).is_some();
     let mut missing =
         parsed.lock.iter().filter(|(key, _)| stated.get(key).is_none() && !is_excluded(key)).peekable();
@@ -134,16 +146,16 @@ mod tests {
 
     #[test]
     fn the_defaults_of_each_preset_are_valid_keys() {
-        for library in Library::ALL {
+        for preset in Preset::all() {
             for (kind, Defaults { lock, worker, .. }) in
-                library.services().iter().zip(DEFAULTS[library as usize])
+                preset.services().iter().zip(DEFAULTS[preset.index()])
             {
                 let text = format!(
                     "version = 1\ntitle = 'T'\nduration = '1m'\n[lock]\nkind = '{kind}'\n{lock}\
                      [[worker]]\nname = 'A'\nprogram = [{{ acquire = 'job' }}]\n{worker}"
                 );
                 let read = Document::parse(&text).and_then(|document| document.scenario());
-                assert!(read.is_ok(), "{} on {kind}: {read:?}", library.name());
+                assert!(read.is_ok(), "{} on {kind}: {read:?}", preset.name());
             }
         }
     }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{FixedBehavior, Product, includes};
 use crate::base::text::capitalised;
 use crate::model::{
-    AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
+    AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
     requires_tokens,
 };
 
@@ -181,8 +181,9 @@ impl Client<'_> {
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
     /// service, a "paused-server" of it, a "transaction-lock" and "writes-in-transaction" under it,
-    /// "unconfirmed-reads" of a leader, "replicas-without-lag", a fence with a "deleted-token", or
-    /// "long-work" that outlasts the renewals.
+    /// "unconfirmed-reads" of a leader, "replicas-without-lag", a fence with a "deleted-token", a "stream", "regions",
+    /// a "margin-within-tick" of ZooKeeper,
+    /// "work-after-renewals", or "long-work" that also outlasts the last lease.
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
         match key {
@@ -211,13 +212,24 @@ impl Client<'_> {
                 fault.enabled() && fault.kind() == FaultKind::Pause && can_cut_off(self.scenario, fault)
             }),
             "long-work" => self.outlasted_renewals().is_some(),
+            "work-after-renewals" => {
+                self.renews && self.renew.max_duration.is_some_and(|most| self.work_under_lock() > most.0)
+            }
+            "margin-within-tick" => match &*self.lock {
+                Lock::Zookeeper(servers) => {
+                    self.stops_after().is_none_or(|stops| stops + servers.tick.0 > self.expires_after)
+                }
+                _ => false,
+            },
+            "regions" => self.lock.has_regions(),
+            "stream" => store.iter().any(|store| store.kind == crate::model::StoreKind::Stream),
             _ => false,
         }
     }
 
     /// Returns the product of the worker's library, or of the lock service if the worker names no library.
     pub(super) fn product(&self) -> &'static Product {
-        self.worker.client.map_or(self.lock.product(), Library::product)
+        self.preset().map_or(self.lock.product(), super::Preset::product)
     }
 
     fn evidence_for(&self, has_fault: &dyn Fn(FaultKind) -> bool, tried: &[FaultKind]) -> Evidence {
@@ -232,7 +244,7 @@ impl Client<'_> {
                 && (omission.faults.is_empty() || omission.faults.iter().any(occurs))
         };
         let (mut not_modelled, mut could_do_damage) = (Vec::new(), Vec::new());
-        if self.worker.client.is_none() && !product.title.is_empty() {
+        if self.preset().is_none() && !product.title.is_empty() {
             not_modelled.push("a particular client library (set `client`)");
         }
         for omission in self.products().flat_map(|product| product.not_modelled).filter(matters) {

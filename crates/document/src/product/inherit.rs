@@ -2,17 +2,16 @@
 
 use crate::base::{Finding, Location, WorkerKey, hint};
 use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
-use crate::product::defaults;
+use crate::product::Preset;
+use crate::product::defaults::{self, Stated};
 
 /// Fills in the settings that workers inherit, the default names of a journal's nodes, and the host of a store in the
 /// lock's database.
-pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> {
-    let outcomes: Vec<Result<Worker, Finding>> =
-        (0..scenario.worker.len()).map(|index| resolved(&scenario.worker, index)).collect();
+pub(crate) fn resolve(stated: Stated) -> Result<Scenario, Vec<Finding>> {
     let mut findings = Vec::new();
     let mut workers = Vec::new();
-    for outcome in outcomes {
-        match outcome {
+    for index in 0..stated.scenario.worker.len() {
+        match resolved(&stated, index) {
             Ok(worker) => workers.push(worker),
             Err(finding) => findings.push(finding),
         }
@@ -20,8 +19,15 @@ pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> 
     if !findings.is_empty() {
         return Err(findings);
     }
-    workers.iter_mut().for_each(|worker| defaults::fill(worker, &scenario.lock));
-    scenario.worker = workers;
+    let mut scenario = Scenario { worker: Vec::new(), ..stated.scenario };
+    for (mut worker, preset) in workers {
+        if let Some(preset) = preset {
+            worker.client = preset.library();
+            defaults::fill(&mut worker, preset, &scenario.lock);
+            scenario.record_preset(&worker.name, preset);
+        }
+        scenario.worker.push(worker);
+    }
     for store in scenario.store.iter_mut().filter(|store| store.kind == StoreKind::Journal) {
         let default_nodes = ['b', 'c'].map(|letter| format!("{}-{letter}", store.name));
         store.nodes.get_or_insert_with(|| default_nodes.to_vec());
@@ -34,13 +40,15 @@ pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> 
     Ok(scenario)
 }
 
-fn resolved(workers: &[Worker], index: usize) -> Result<Worker, Finding> {
-    let mut worker = workers[index].clone();
+/// Returns a worker with the keys of those that it extends, and its preset.
+fn resolved(stated: &Stated, index: usize) -> Result<(Worker, Option<Preset>), Finding> {
+    let workers = &stated.scenario.worker;
+    let (mut worker, mut preset) = (workers[index].clone(), stated.presets[index]);
     let location = Location::root().key("worker").item(index, Some(&worker.name)).key("extends");
     let mut seen = vec![worker.name.clone()];
     let mut next = worker.extends.clone();
     while let Some(name) = next.take() {
-        let Some(model) = workers.iter().find(|other| other.name == name) else {
+        let Some(place) = workers.iter().position(|other| other.name == name) else {
             let names = workers
                 .iter()
                 .map(|other| other.name.as_str())
@@ -51,11 +59,12 @@ fn resolved(workers: &[Worker], index: usize) -> Result<Worker, Finding> {
             let way = seen.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(" -> ");
             return Err(location.finding(format!("circular inheritance: {way} -> `{name}`")));
         }
-        fill(&mut worker, model);
-        next = model.extends.clone();
+        fill(&mut worker, &workers[place]);
+        preset = preset.or(stated.presets[place]);
+        next = workers[place].extends.clone();
         seen.push(name);
     }
-    Ok(worker)
+    Ok((worker, preset))
 }
 
 /// Keys that a worker does not inherit.

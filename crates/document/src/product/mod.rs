@@ -24,6 +24,7 @@
 pub(crate) mod defaults;
 mod evidence;
 pub(crate) mod inherit;
+mod preset;
 pub(crate) mod remedy_kinds;
 mod settings;
 mod syntax;
@@ -33,11 +34,13 @@ use kernel::Span;
 use self::defaults::{Defaults, OfLease, Target};
 pub use self::evidence::{Evidence, EvidenceLevel};
 use self::evidence::{Measured, Omission};
+pub use self::preset::Preset;
 use self::remedy_kinds::{RemedyKind, Sort};
 use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
+pub use crate::check::hints::StandIn;
 use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
@@ -46,7 +49,7 @@ mod generated {
 
     include!(concat!(env!("OUT_DIR"), "/products.rs"));
 }
-use self::generated::{DEFAULTS, PASS_TOKEN, PRESETS, SAMPLES, SERVICES, SIGNS};
+use self::generated::{DEFAULTS, EXTENDED, PASS_TOKEN, PRESETS, SAMPLES, SERVICES, SIGNS};
 
 /// A client library or a lock service.
 #[derive(Debug)]
@@ -60,8 +63,8 @@ pub struct Product {
     pub source: &'static str,
     /// Kinds of lock service, the most usual one first.
     pub services: &'static [&'static str],
-    /// True if the server is another product than the one after which its kind is named.
-    has_own_server: bool,
+    /// Name of the server, if it is another product than the one after which its kind is named; or empty.
+    server: &'static str,
     measured: Option<Measured>,
     not_modelled: &'static [Omission],
     /// Remedies that the product has and the model lacks.
@@ -156,7 +159,7 @@ impl Product {
         version: "",
         source: "",
         services: &[],
-        has_own_server: false,
+        server: "",
         measured: None,
         not_modelled: &[],
         other_remedy: &[],
@@ -199,60 +202,12 @@ impl Lock {
     }
 }
 
-impl Library {
-    /// Returns the product that the preset describes.
-    pub const fn product(self) -> &'static Product {
-        &PRESETS[self as usize]
-    }
-
-    /// Returns the lock services that the library uses.
-    pub const fn services(self) -> &'static [&'static str] {
-        self.product().services
-    }
-
-    /// Returns the source of the behavior.
-    pub const fn source(self) -> &'static str {
-        self.product().source
-    }
-
-    /// Returns false if the work cannot get a fencing token, even from a lock service that issues one.
-    pub const fn passes_token(self) -> bool {
-        PASS_TOKEN[self as usize]
-    }
-
-    /// Returns the name of the file with sample code; empty if there is none.
-    pub const fn sample(self) -> &'static str {
-        SAMPLES[self as usize]
-    }
-
-    /// Returns words in lower case by which a log or a configuration shows this product.
-    pub const fn signs(self) -> &'static [&'static str] {
-        SIGNS[self as usize]
-    }
-
-    /// Returns the shortest lease that the library or its service takes by default, if it has a limit of its own.
-    pub const fn ttl_min(self) -> Option<Span> {
-        self.lease().least
-    }
-
-    /// Returns the longest lease that the library's service can grant, if it has a limit of its own.
-    pub const fn ttl_max(self) -> Option<Span> {
-        if self.lease().limited_by.is_empty() { self.lease().most } else { None }
-    }
-
-    const fn lease(self) -> &'static Setting {
-        let mut settings = self.product().setting;
-        while let [first, rest @ ..] = settings {
-            if matches!(first.role, Some(Role::Lease)) {
-                return first;
-            }
-            settings = rest;
-        }
-        &Setting::EMPTY
-    }
-}
-
 impl Client<'_> {
+    /// Returns the preset that the worker's key `client` names.
+    pub fn preset(&self) -> Option<Preset> {
+        self.scenario.preset_of(self.worker)
+    }
+
     /// Returns true if the worker has this behavior of its library. A worker with its own handling of SIGTERM keeps that.
     pub fn has(&self, behavior: FixedBehavior) -> bool {
         let applies = match behavior {
@@ -268,23 +223,25 @@ impl Client<'_> {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }
         };
-        applies && self.product().fixed_behavior.contains(&behavior)
+        // The name of a preset outside `Library` does not affect a run.
+        let product = self.worker.client.map_or(self.lock.product(), Library::product);
+        applies && product.fixed_behavior.contains(&behavior)
     }
 
     /// Returns the product of the lock service, unless the preset brings its own server.
     fn server(&self) -> Option<&'static Product> {
-        let has_own = self.worker.client.is_some_and(|library| library.product().has_own_server);
+        let has_own = self.preset().is_some_and(|preset| preset.server().is_some());
         (!has_own).then(|| self.lock.product())
     }
 
     /// Returns the products whose settings the worker has, the most specific one first.
     fn products(&self) -> impl Iterator<Item = &'static Product> {
-        self.worker.client.map(Library::product).into_iter().chain(self.server()).chain([Product::any()])
+        self.preset().map(Preset::product).into_iter().chain(self.server()).chain([Product::any()])
     }
 
     /// Returns what the worker's products say about a remedy.
     pub(crate) fn named_remedy(&self, kind: RemedyKind) -> Option<&'static NamedRemedy> {
         let mut all = self.products().flat_map(|product| product.remedy);
-        all.find(|named| named.kind == kind && !(named.of_client && self.worker.client.is_some()))
+        all.find(|named| named.kind == kind && !(named.of_client && self.preset().is_some()))
     }
 }

@@ -339,6 +339,8 @@ catalogue! {
         "if {stores} is in the lock's database, write on the lock's own connection";
     GiveUpLater Correction KeepOnly "deadline",
         "workers that try to renew until their lease ends", "try to renew until the lease ends";
+    OneRegion Correction Any "quorum",
+        "one region for all requests to the lock", "send all requests to the lock to one region";
 }
 
 impl RemedyKind {

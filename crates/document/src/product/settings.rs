@@ -157,7 +157,7 @@ impl Client<'_> {
                 break;
             }
             for setting in product.setting {
-                let applies = !(setting.of_client && self.worker.client.is_some())
+                let applies = !(setting.of_client && self.preset().is_some())
                     && setting.only.is_none_or(|only| only == renewal)
                     && (setting.with.is_empty() || self.is_on(setting.with))
                     && includes(setting.on, &self.lock)
@@ -292,7 +292,7 @@ impl Client<'_> {
 
     /// Returns Patroni's `retry_timeout`; `None` for other clients.
     pub fn retry_timeout(&self) -> Option<Span> {
-        let settings = self.worker.client?.product().setting;
+        let settings = self.preset()?.product().setting;
         let setting = settings.iter().find(|setting| setting.conversion == Conversion::AfterInterval)?;
         self.value_of(setting).filter(|_| matches!(self.give_up, GiveUp::After(_)))
     }

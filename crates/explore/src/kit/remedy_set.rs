@@ -121,7 +121,7 @@ pub(crate) fn is_leader(worker: &Worker) -> bool {
 
 /// Returns true if a library has settings for the remedies so far, but none for a further one that they would come with.
 fn spoils_settings(scenario: &Scenario, remedies: &[Remedy], further: &Remedy) -> bool {
-    scenario.worker.iter().any(|worker| worker.client.is_some())
+    scenario.has_preset()
         && remedies.iter().all(|remedy| !remedy.texts.is_empty())
         && further.texts.is_empty()
 }

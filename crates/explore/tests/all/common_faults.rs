@@ -58,7 +58,7 @@ fn something_happens_in_nearly_every_story() {
         }
     }
     refused.dedup();
-    assert_eq!(refused, ["redlock", "handover", "none", "row-lock"]);
+    assert_eq!(refused, ["redlock", "handover", "none", "row-lock", "global-table"]);
     // `row-lock` has no lock service. In `raft` and `two-leaders`, the holder and the leader share a clock.
     quiet.retain(|case| !case.starts_with("row-lock"));
     // Nothing but an operator frees a lock without expiry whose holder is dead.

@@ -9,6 +9,7 @@ use crate::time::{MINUTE, Millis, SECOND, rounded};
 const DATABASE_STOPS: &str = "received fast shutdown request";
 const UPDATE_FAILS: &str = "failed to update leader lock";
 const KAZOO_FAILS: &str = "connection dropped: ";
+const CALL_FAILS: &str = "retry got exception";
 /// urllib3 writes this for any server, also for another member's REST API.
 const HTTP_RETRIES: &str = "after connection broken by";
 /// Paths of the APIs of etcd and Consul.
@@ -52,6 +53,12 @@ const PHRASES: &Phrases = &[
     (KAZOO_FAILS, Some(Kind::RequestFailed)),
     (HTTP_RETRIES, Some(Kind::RequestFailed)),
     (CYCLE_FAILS, Some(Kind::RequestFailed)),
+    // Patroni also repeats its queries to PostgreSQL.
+    ("retry got exception: connection problems", None),
+    ("retry got exception: 'connection problems", None),
+    ("retry got exception: cluster is being restarted", None),
+    (CALL_FAILS, Some(Kind::RequestFailed)),
+    ("error: get_cluster", Some(Kind::RequestFailed)),
 ];
 
 const NUANCES: &Nuances = &[
@@ -76,6 +83,7 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
         "request",
         "cluster",
         "machines",
+        CALL_FAILS,
         KAZOO_FAILS,
         HTTP_RETRIES,
     ]) {

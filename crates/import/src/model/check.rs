@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use kernel::SimTime;
 use scenario::Run;
-use scenario::facts::Loss;
+use scenario::facts::{IncidentKind, Loss};
 
 use super::draft::{Draft, Plan, restarted};
 use super::incident::{Ending, Incident};
@@ -135,6 +135,16 @@ impl Check<'_> {
             && self.plan.renewed > event.at + self.draft.timing.period + TOLERANCE
     }
 
+    /// Returns whether a renewal of client-go has timed out, while none fails in the run and the holder keeps its lock.
+    fn lacks_timeout(&self, event: &Event) -> bool {
+        let is_timeout = self.draft.history.family == Family::ClientGo
+            && event.party == self.incident.holder
+            && event.entry.cause() == Some(Cause::Timeout);
+        let has_failure =
+            self.run.facts.incidents.iter().any(|one| matches!(one.what, IncidentKind::RenewalFailed { .. }));
+        is_timeout && !has_failure && self.holds[0].until == NEVER
+    }
+
     fn contradicts(&self, event: &Event) -> bool {
         let Self { draft: Draft { history, timing, .. }, incident, plan, run, holds } = self;
         let (at, is_holder) = (event.at, event.party == incident.holder);
@@ -200,7 +210,8 @@ impl Check<'_> {
                     silence.is_some_and(|silence| plan.begins > late - silence + timing.period);
                 // A line that states its wait says exactly when the fault must still have lasted.
                 let waited = silence.unwrap_or(waited);
-                !is_hit || was_answered || late < plan.begins || ends < early - waited
+                let is_outside_fault = late < plan.begins || ends < early - waited;
+                !is_hit || was_answered || is_outside_fault || self.lacks_timeout(event)
             }
             _ => false,
         }

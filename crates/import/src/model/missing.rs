@@ -4,12 +4,14 @@ use super::check::Outcome;
 use super::draft::Draft;
 use super::incident::holder_after;
 use crate::Kind;
-use crate::formats::Nuance;
+use crate::formats::{Family, Nuance};
 use crate::history::{Event, History};
-use crate::time::{MINUTE, Millis};
+use crate::time::{MINUTE, Millis, SECOND};
 
-/// Time within which several lines can announce one acquisition.
-const ONE_PROMOTION: Millis = MINUTE;
+/// Returns the time within which several lines can announce one acquisition. A database takes a while for its promotion.
+fn one_acquisition(history: &History) -> Millis {
+    if history.family == Family::ClientGo { 2 * SECOND } else { MINUTE }
+}
 
 /// Meaning of an event for the terms of the lock.
 struct Change {
@@ -45,7 +47,7 @@ fn changes(history: &History) -> impl Iterator<Item = (&Event, Change)> {
     history.events.iter().map(move |event| {
         let is_of_holder = holder == Some(event.party);
         let begins_term =
-            event.kind == Kind::Acquired && (!is_of_holder || event.at > acquired + ONE_PROMOTION);
+            event.kind == Kind::Acquired && (!is_of_holder || event.at > acquired + one_acquisition(history));
         let ends_term = match event.kind {
             Kind::GaveUp => true,
             Kind::Follows if event.entry.nuance == Nuance::Vacant => holder.is_some(),
@@ -75,8 +77,8 @@ fn lacks_change(draft: &Draft, outcome: Option<&Outcome>, at: Millis, change: &C
         }
         // Before the run, and in one without a fault, only its first holder has a term.
         _ => {
-            let is_first_term =
-                acquired.is_some_and(|acquired| (0..=ONE_PROMOTION).contains(&(acquired - at)));
+            let is_first_term = acquired
+                .is_some_and(|acquired| (0..=one_acquisition(draft.history)).contains(&(acquired - at)));
             change.ends_term || (change.begins_term && !is_first_term) || differs_from(draft.holder())
         }
     }

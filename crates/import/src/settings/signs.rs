@@ -1,6 +1,7 @@
 //! Words by which a line names a program, a lock service or another product.
 
 use document::model::Library;
+use document::product::Preset;
 
 use crate::formats::has_any;
 
@@ -32,6 +33,7 @@ pub(super) const SERVICES: &Signs<(&str, bool)> = &[
             "patroni/dcs/consul",
             "patroni_consul_",
             "consul.base",
+            "consul/base.py",
             "from consul",
             "url: /v1/kv/",
             "url: /v1/session/",
@@ -58,7 +60,7 @@ pub(super) const SERVICES: &Signs<(&str, bool)> = &[
 
 /// Returns the preset of a product whose logs and settings are not read. Of several, the later one is more specific.
 pub(super) fn preset(lower: &str) -> Option<&'static str> {
-    Library::ALL.into_iter().rfind(|library| has_any(lower, library.signs())).map(Library::name)
+    Preset::all().rfind(|preset| has_any(lower, preset.signs())).map(Preset::name)
 }
 
 pub(super) fn find<T: Copy>(signs: &Signs<T>, lower: &str) -> Option<T> {

@@ -518,3 +518,36 @@ fn an_inaccessible_service_is_the_cause_unless_a_line_says_more() {
     let import = of(&[("09:19", "Request to server http://e failed: Read timed out"), demotion]);
     assert_eq!(fault(&import).logged.as_deref(), Some("timeouts"));
 }
+
+#[test]
+fn a_timeout_that_the_run_lacks_is_named() {
+    let import = crate::one(
+        "E0311 09:15:29.500000 4100 leaderelection.go:325] error retrieving resource lock kube-system/kube-controller-manager: \
+         Get \"https://192.0.2.1:6444/api/v1/namespaces/kube-system/endpoints/kube-controller-manager?timeout=10s\": \
+         net/http: request canceled (Client.Timeout exceeded while awaiting headers)\n",
+    );
+    assert_eq!(contradicting_line(&import), Some(1));
+}
+
+#[test]
+fn a_second_acquisition_of_one_process_is_named() {
+    let conflict = "error initially creating leader election record: leases \"relay\" already exists";
+    let with_second = |at| {
+        crate::timed(&[(2.7, WAITING), (2.7, WAITING), (2.8, ACQUIRED), (2.83, conflict), (at, ACQUIRED)])
+    };
+    assert_eq!(contradicting_line(&with_second(11.9)), Some(5));
+    assert_eq!(contradicting_line(&with_second(2.9)), None);
+}
+
+#[test]
+fn a_failed_call_of_patroni_is_an_outage_unless_it_went_to_the_database() {
+    let leads = (8.5, "INFO: no action.  i am the leader with the lock");
+    for (line, is_outage) in [
+        ("WARNING: Retry got exception: 500 rpc error getting client: connection refused", true),
+        ("ERROR: get_cluster", true),
+        ("WARNING: Retry got exception: connection problems", false),
+    ] {
+        let import = crate::timed(&[leads, (20.0, line)]);
+        assert_eq!(scenario(&import).fault.len(), usize::from(is_outage), "{line}");
+    }
+}

@@ -46,6 +46,23 @@ impl ClaimTable {
         self.0.get(lock)
     }
 
+    /// Stores the version of another region. The loss of a claim is noted only where it was written.
+    pub(crate) fn adopt(
+        &mut self,
+        lock: &Key,
+        claim: Option<Claim>,
+        replaces_own: bool,
+        out: &mut ServiceOutput,
+    ) {
+        let old = match claim {
+            Some(claim) => self.0.insert(lock.clone(), claim),
+            None => self.0.remove(lock),
+        };
+        if let Some(old) = old.filter(|old| replaces_own && claim.is_none_or(|new| new.nonce != old.nonce)) {
+            out.note(freed(lock, &old, Freed::Replaced));
+        }
+    }
+
     /// Returns the leases of all claims.
     pub(crate) fn leases(&self) -> Vec<LeaseId> {
         self.0.values().map(|claim| LeaseId(claim.nonce)).collect()

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kernel::{Mono, Now, Span};
+use kernel::{Mono, Now, Span, Wall};
 
 use super::{Cache, Record, Request, Write};
 use crate::Note;
@@ -33,10 +33,21 @@ struct Owner {
     since: Mono,
     /// Next expiry pass; `None` while the cache is empty.
     next_scan: Option<Mono>,
+    /// The expiry pass that is under way.
+    pass: Option<Pass>,
     /// Records not yet sent to the replicas, with the time at which each is due.
     unreplicated: Vec<(Mono, Record)>,
     /// Reads that wait until a majority has every record up to the given offset.
     reads: Vec<(u64, Caller, Rc<Request>)>,
+}
+
+/// An expiry pass, which writes each delete after the previous one is committed.
+#[derive(Clone, Copy, Debug)]
+struct Pass {
+    /// The pass deletes the entries that had expired by this time.
+    began: Wall,
+    /// Length of the log with the latest delete.
+    awaited_tail: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -69,6 +80,19 @@ impl Felix {
     /// Returns the entries that this broker knows. On the owner this includes unreplicated writes.
     pub fn cache(&self) -> &Cache {
         self.owner.as_ref().map_or(&self.cache, |owner| &owner.latest)
+    }
+
+    /// Writes the deletes of a pass, up to the first one that must wait for a majority.
+    fn continue_pass(&mut self, began: Wall, now: Mono, out: &mut ServiceOutput) {
+        let Some(owner) = &mut self.owner else { return };
+        owner.pass = None;
+        for delete in owner.latest.expired(began) {
+            self.write(None, delete, now, out);
+            if let Some(owner) = self.owner.as_mut().filter(|_| self.consistency == Consistency::Quorum) {
+                owner.pass = Some(Pass { began, awaited_tail: owner.latest.tail() });
+                return;
+            }
+        }
     }
 
     /// Writes a record if this broker is the owner.
@@ -128,6 +152,9 @@ impl Replica for Felix {
             }
             waits
         });
+        if let Some(pass) = owner.pass.filter(|pass| pass.awaited_tail <= tail) {
+            self.continue_pass(pass.began, now.mono, out);
+        }
     }
 
     fn on_request(
@@ -169,6 +196,7 @@ impl Replica for Felix {
             latest,
             since: now.mono,
             next_scan: None,
+            pass: None,
             unreplicated: Vec::new(),
             reads: Vec::new(),
         });
@@ -194,8 +222,8 @@ impl Replica for Felix {
         out.proposals.extend(owner.unreplicated.drain(..due).map(|(_, record)| log_request(record)));
         if owner.next_scan.is_some_and(|at| at <= now.mono) {
             owner.next_scan = None;
-            for write in owner.latest.expired(now.wall) {
-                self.write(None, write, now.mono, out);
+            if owner.pass.is_none() {
+                self.continue_pass(now.wall, now.mono, out);
             }
             if let Some(owner) = &mut self.owner {
                 owner.schedule_scan(now.mono);

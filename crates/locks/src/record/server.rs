@@ -3,8 +3,13 @@
 use kernel::{Map, Mono, Now, ProcessId, StartReason};
 
 use super::{Put, Reply, Request, StoredRecord};
+use crate::kinds::Peer;
+use crate::regions::{Arrived, Item, Region};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
+
+/// Keeps the versions of different regions apart, as the random ones of real clients are.
+const VERSIONS_PER_REGION: u64 = 1_000_000_000;
 
 /// Source of the fencing token in a record.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,12 +29,20 @@ pub struct Records {
     first_transitions: u64,
     /// Version of the latest write to any record.
     version: u64,
+    region: Option<Region>,
 }
 
 impl Records {
     /// Creates a service without records. New records start with `first_transitions`.
     pub fn new(token_source: TokenSource, first_transitions: u64) -> Self {
-        Self { records: Map::new(), token_source, first_transitions, version: 0 }
+        Self { records: Map::new(), token_source, first_transitions, version: 0, region: None }
+    }
+
+    /// Returns the same records as one region of a global table, if there is a `region`.
+    #[must_use]
+    pub fn in_region(self, region: Option<Region>) -> Self {
+        let version = region.as_ref().map_or(0, |region| region.position() as u64 * VERSIONS_PER_REGION);
+        Self { version, region, ..self }
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&Key, &StoredRecord)> {
@@ -123,26 +136,54 @@ fn freed(lock: &Key, kept: &StoredRecord, how: Freed) -> Note {
 }
 
 impl Service for Records {
-    fn on_start(&mut self, start: StartReason, _now: Now, out: &mut ServiceOutput) {
+    fn on_start(&mut self, start: StartReason, now: Now, out: &mut ServiceOutput) {
         if start != StartReason::First {
             let knows = self.records.values().map(|kept| LeaseId(kept.grant.0)).collect();
             out.note(Note::Restarted { leases: knows });
+            if let Some(region) = &mut self.region {
+                region.resend(now, out);
+            }
         }
     }
 
     fn on_request(&mut self, caller: Caller, request: &crate::Request, now: Now, out: &mut ServiceOutput) {
         let crate::Request::Record(request) = request else { return };
+        let (Request::Get { lock } | Request::Put(Put { lock, .. }) | Request::Delete { lock, .. }) =
+            &**request;
+        let before = self.records.get(lock).copied();
         let reply = match &**request {
             Request::Get { lock } => Reply::Got(self.records.get(lock).copied()),
             Request::Put(put) => self.put(caller, put, now, out),
             Request::Delete { lock, version } => self.delete(lock, *version, out),
         };
         out.reply(caller, reply);
+        let after = self.records.get(lock).copied();
+        if let Some(region) = self.region.as_mut().filter(|_| after != before) {
+            region.on_write(lock, Item::Record(after), now, out);
+        }
+    }
+
+    fn on_peer_message(&mut self, from: ProcessId, peer: &Peer, _now: Now, out: &mut ServiceOutput) {
+        let arrived = self.region.as_mut().and_then(|region| region.on_message(from, peer, out));
+        let Some(Arrived { lock, item: Item::Record(new), replaces_own }) = arrived else { return };
+        let old = match new {
+            Some(new) => self.records.insert(lock.clone(), new),
+            None => self.records.remove(&lock),
+        };
+        let is_lost =
+            |old: &StoredRecord| old.record.holder.is_some() && new.is_none_or(|new| new.grant != old.grant);
+        if let Some(old) = old.filter(|old| replaces_own && is_lost(old)) {
+            out.note(freed(&lock, &old, Freed::Replaced));
+        }
     }
 
     fn next_deadline(&self, _now: Now) -> Option<Mono> {
-        None
+        self.region.as_ref()?.next_deadline()
     }
 
-    fn on_deadline(&mut self, _now: Now, _out: &mut ServiceOutput) {}
+    fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
+        if let Some(region) = &mut self.region {
+            region.on_deadline(now, out);
+        }
+    }
 }

@@ -9,8 +9,9 @@ use super::RedisReplicated;
 use super::votes::Votes;
 use crate::claim::ClaimTable;
 use crate::redis::Redis;
+use crate::regions::ItemCopy;
 use crate::service::ServiceOutput;
-use crate::{Note, kinds};
+use crate::{Note, Token, kinds};
 
 /// Interval of the heartbeats between servers.
 pub(super) const PING_EVERY: Span = Span::from_secs(1);
@@ -45,11 +46,15 @@ pub struct State {
     offset: u64,
     redis: Redis,
     is_vote: bool,
+    /// If set, the message is a copy between [regions](crate::regions), and the other fields are empty.
+    item_copy: Option<Rc<ItemCopy>>,
 }
 
 impl TraceText for State {
     fn write_text(&self, line: &mut String) {
-        if self.is_vote {
+        if let Some(copy) = &self.item_copy {
+            copy.write_text(line);
+        } else if self.is_vote {
             kernel::write_fields(line, &[&self.epoch, &"primary-silent"]);
         } else {
             kernel::write_fields(line, &[&self.epoch, &self.started_at, &self.offset, &self.redis]);
@@ -58,6 +63,15 @@ impl TraceText for State {
 }
 
 impl State {
+    pub(crate) fn of_item_copy(copy: Rc<ItemCopy>) -> Self {
+        let (redis, started_at) = (Redis::new(false, Token(0)), Mono::default());
+        Self { epoch: 0, started_at, offset: 0, redis, is_vote: false, item_copy: Some(copy) }
+    }
+
+    pub(crate) fn item_copy(&self) -> Option<&ItemCopy> {
+        self.item_copy.as_deref()
+    }
+
     /// Returns true if the sender is a replica that finds the primary silent. Nobody copies such a state.
     pub fn is_vote(&self) -> bool {
         self.is_vote
@@ -70,7 +84,8 @@ impl State {
 
     /// Returns true if both states are of the same primary and contain the same changes.
     pub fn repeats(&self, other: &Self) -> bool {
-        (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
+        self.item_copy.is_none()
+            && (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
     }
 }
 
@@ -98,7 +113,7 @@ impl RedisReplicated {
     pub(super) fn state(&self) -> Rc<State> {
         let (epoch, started_at, offset, redis) =
             (self.epoch, self.started_at, self.offset, self.redis.clone());
-        Rc::new(State { epoch, started_at, offset, redis, is_vote: false })
+        Rc::new(State { epoch, started_at, offset, redis, is_vote: false, item_copy: None })
     }
 
     pub(super) fn send_vote(&self, out: &mut ServiceOutput) {

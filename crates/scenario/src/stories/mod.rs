@@ -81,6 +81,8 @@ pub const fn stories() -> &'static [Story] {
         "early-expiry",
         "lost-token",
         "raft-log",
+        "global-table",
+        "skip-locked",
     ]
 }
 

@@ -252,7 +252,7 @@ impl Terms {
             StoreKind::SessionChecked => !matches!(scenario.lock, Lock::PostgresAdvisory(_)),
             _ => store.checks_nothing() || document::lint::requires_tokens(store),
         };
-        let service = service(&scenario.lock);
+        let service = service(scenario);
         let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());
         Self {
             service,
@@ -321,26 +321,30 @@ fn shared_digits(facts: &Facts) -> usize {
 pub(super) fn as_subject(service: &'static str) -> &'static str {
     match service {
         "queue" => "The queue",
+        "database" => "The database",
         "" | "lock service" => "The lock service",
         name => name,
     }
 }
 
 /// Returns a phrase with the lock service as its subject.
-pub(super) fn by_service(lock: &Lock, rest: &str) -> Phrase {
-    let subject = service_name(lock);
-    let is_name = as_subject(service(lock)) == service(lock);
+pub(super) fn by_service(scenario: &Scenario, rest: &str) -> Phrase {
+    let subject = service_name(scenario);
+    let is_name = as_subject(service(scenario)) == service(scenario);
     if is_name { Phrase::by(&subject, rest) } else { Phrase::words(format!("{subject} {rest}")) }
 }
 
 /// Returns the name of the lock service within a sentence.
-pub(super) fn service_name(lock: &Lock) -> String {
-    let subject = as_subject(service(lock));
-    if subject == service(lock) { subject.to_owned() } else { subject.to_ascii_lowercase() }
+pub(super) fn service_name(scenario: &Scenario) -> String {
+    let subject = as_subject(service(scenario));
+    if subject == service(scenario) { subject.to_owned() } else { subject.to_ascii_lowercase() }
 }
 
-pub(super) fn service(lock: &Lock) -> &'static str {
-    match lock.kind().name {
+pub(super) fn service(scenario: &Scenario) -> &'static str {
+    if let Some(server) = scenario.own_server() {
+        return server;
+    }
+    match scenario.lock.kind().name {
         "none" => "",
         "consul" => "Consul",
         "hazelcast" => "Hazelcast",

@@ -115,7 +115,7 @@ impl WaitWords<'_> {
         let (run, lease) = (self.run, self.lease());
         let by = |process, rest: &str| Phrase::by(run.name(process), rest);
         let owner = |process| possessive(run.name(process));
-        let (lock, service) = (lock_name(run.scenario, self.idle.lock), service_name(&run.scenario.lock));
+        let (lock, service) = (lock_name(run.scenario, self.idle.lock), service_name(run.scenario));
         let role = leader_role(run.activity.topology);
         let new_leader = |leader, what: &str| {
             Phrase::words(format!("the new {role} {} had restarted {what}", run.name(leader)))
@@ -144,7 +144,7 @@ impl WaitWords<'_> {
             Reason::Unconfirmed => {
                 Phrase::words("attempts took the lock, got no confirmation in time, and released it")
             }
-            Reason::NoLeader(None) => by_service(&run.scenario.lock, &format!("had no {role}")),
+            Reason::NoLeader(None) => by_service(run.scenario, &format!("had no {role}")),
             Reason::NoLeader(Some((leader, crash))) => {
                 let vacancy =
                     by(leader, &format!("went down at {}, and {service} had no {role}", instant(crash)));
@@ -155,9 +155,9 @@ impl WaitWords<'_> {
                 ))
             }
             Reason::NoMajority if run.activity.topology.shape.has_leader() => {
-                by_service(&run.scenario.lock, &format!("lacked a {role} with a majority of its servers"))
+                by_service(run.scenario, &format!("lacked a {role} with a majority of its servers"))
             }
-            Reason::NoMajority => by_service(&run.scenario.lock, "lacked a majority of its servers"),
+            Reason::NoMajority => by_service(run.scenario, "lacked a majority of its servers"),
             Reason::ServerStopped(server, stop) if is_queue(run.scenario) => {
                 by(server, &format!("was {}", stopped(stop)))
             }
@@ -239,7 +239,7 @@ impl WaitWords<'_> {
             }
             Reason::DiskStalled(server) => (of(server, "disk stalls"), "disk"),
             Reason::CutOff(worker) => {
-                (by(worker, &format!("cannot reach {}", service_name(&run.scenario.lock))), "cut off")
+                (by(worker, &format!("cannot reach {}", service_name(run.scenario))), "cut off")
             }
             Reason::AnswersTooSlow(worker, _) => (of(worker, "requests time out"), "timeouts"),
             Reason::Restarts(worker) => (by(worker, "restarts"), "restart"),

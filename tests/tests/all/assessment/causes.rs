@@ -156,6 +156,7 @@ fn the_trace_alone_explains_the_stories() {
     }
     // These have the same outcome without the fault that their trace suggests. For `double-charge` and `stale-read`, only
     // a second run shows that a setting matters: that the worker ignores its loss, or that the leader trusts its lease.
+    // The same holds for the slow link of `global-table`.
     assert_eq!(
         corrected,
         [
@@ -163,7 +164,8 @@ fn the_trace_alone_explains_the_stories() {
             "double-charge",
             "stale-read",
             "stale-read/read-index",
-            "lost-token/later"
+            "lost-token/later",
+            "global-table"
         ]
     );
 }

@@ -1,8 +1,9 @@
 //! A safe answer names what the model leaves out, if that could do damage with the faults that were tried.
 
 use document::Document;
-use document::model::{Client, FaultKind, Library};
+use document::model::{Client, FaultKind};
 use document::product::Evidence;
+use document::product::Preset;
 use explore::{Bounds, CounterexampleSearch, LockTable, Safety};
 use kernel::Span;
 use scenario::{Move, Tone, simulate};
@@ -48,7 +49,7 @@ fn an_omission_counts_only_with_its_faults_and_settings() {
 
 #[test]
 fn each_such_omission_fits_into_the_sentence() {
-    for library in Library::ALL {
+    for library in Preset::all() {
         for kind in library.services() {
             let lease = if *kind == "postgres-advisory" { "" } else { ", ttl = '30s'" };
             let worker =

@@ -1,7 +1,8 @@
 //! Each preset does on each of its services what the table `behavior` of its file says.
 
 use document::Value;
-use document::model::{Client, LateAck, Library, Lock};
+use document::model::{Client, LateAck, Lock};
+use document::product::Preset;
 use document::product::Question;
 use document::remedies::has_no_token;
 use kernel::{SimTime, Span};
@@ -18,7 +19,7 @@ worker = [{ name = "A", program = [{ acquire = "job" }, { work = "1h" }] }]
 /// Calls `check` with the answer of each preset on each service, and a run of one holder with a lease of 30 s.
 fn each(question: &str, changes: &[(&str, &str)], check: impl Fn(&str, &Run) -> bool) {
     let mut wrong = Vec::new();
-    for library in Library::ALL {
+    for library in Preset::all() {
         let file = file(library);
         for kind in library.services() {
             let special = file.get("on").and_then(|on| answer(on.get(kind)?, question));
@@ -103,8 +104,8 @@ fn a_waiting_worker_without_a_handler_stays_in_the_queue() {
 fn a_token_is_passed() {
     each("passes_token", &[], |word, Run { scenario, .. }| match word {
         "yes" => !has_no_token(scenario),
-        "own_code" => !scenario.worker[0].lacks_token(),
-        _ => scenario.worker[0].lacks_token(),
+        "own_code" => !scenario.lacks_token(&scenario.worker[0]),
+        _ => scenario.lacks_token(&scenario.worker[0]),
     });
 }
 
@@ -112,7 +113,7 @@ fn a_token_is_passed() {
 fn only_yes_and_no_are_known() {
     use Question::{ChecksOwner, PassesToken, ReleasesOnSigterm, Renews, ReportsLoss};
     let questions = [Renews, ReportsLoss, ChecksOwner, ReleasesOnSigterm, PassesToken];
-    for library in Library::ALL {
+    for library in Preset::all() {
         let file: Value = file(library);
         for (question, key) in questions.into_iter().zip(crate::manual::product_tables::QUESTIONS) {
             let is_settled = matches!(answer(&file, key), Some(("yes" | "no", _)));

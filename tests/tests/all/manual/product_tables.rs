@@ -4,17 +4,25 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use document::model::Library;
+use document::product::Preset;
 use document::{Table, Value};
 
 pub(crate) const QUESTIONS: [&str; 5] =
     ["renews", "reports_loss", "checks_owner", "releases_on_sigterm", "passes_token"];
 
-pub(crate) fn file(library: Library) -> Value {
+/// Returns the file of a preset, with the settings of the one that it extends.
+pub(crate) fn file(library: Preset) -> Value {
     let path = format!("../crates/document/products/{}.toml", library.name());
-    Value::Table(
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap().parse().unwrap(),
-    )
+    let mut file: Table =
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap().parse().unwrap();
+    let extended =
+        file.get("extends").and_then(Value::as_str).map(|name| self::file(Preset::named(name).unwrap()));
+    if let Some(settings) =
+        extended.as_ref().and_then(|other| other.get("setting")).filter(|_| file.get("setting").is_none())
+    {
+        file.insert("setting", settings.clone());
+    }
+    Value::Table(file)
 }
 
 fn text<'v>(value: &'v Value, key: &str) -> &'v str {
@@ -37,9 +45,9 @@ fn services_of(entry: &Value) -> String {
 }
 
 /// Returns a table with a row for each preset for which `cells` returns one.
-fn table(headings: &str, cells: impl Fn(Library, &Value) -> Vec<String>) -> String {
+fn table(headings: &str, cells: impl Fn(Preset, &Value) -> Vec<String>) -> String {
     let mut out = format!("| `client` | {headings} |\n|---|{}\n", "---|".repeat(headings.split('|').count()));
-    for library in Library::ALL {
+    for library in Preset::all() {
         let cells = cells(library, &file(library));
         if cells.iter().any(|cell| !cell.is_empty()) {
             let _ = writeln!(out, "| `{}` | {} |", library.name(), cells.join(" | "));

@@ -68,6 +68,13 @@ const CASES: &[(&str, Option<&str>)] = &[
     ("symfony-default-ttl", Some("work-outlasts-lease")),
     ("laravel-killed-run", Some("slow-detection")),
     ("terraform-killed-run", Some("slow-detection")),
+    ("oban-lifeline-rescues-running-job", Some("work-outlasts-lease")),
+    ("hangfire-invisibility-timeout", Some("work-outlasts-lease")),
+    ("sidekiq-unique-jobs-killed-worker", Some("slow-detection")),
+    ("quartz-missed-check-in", Some("rare-renewals")),
+    ("shedlock-mongodb-short-task", None),
+    ("nats-kv-dead-holder", Some("slow-detection")),
+    ("azure-blob-lease-lost-answer", Some("slow-detection")),
 ];
 
 /// Incidents whose fix leaves a finding of the cause's rule, with the reason.
@@ -82,6 +89,13 @@ const FINDING_REMAINS: &[(&str, &str)] = &[
     ("patroni-starved-agent", "The watchdog stops the server. It is a fault here, not a setting."),
     ("solid-queue-pruned-worker", "A living worker still loses its job, but cannot finish it any more."),
     ("terraform-killed-run", "The next crash needs an operator again."),
+    ("azure-blob-lease-lost-answer", "It now names another risk: a holder that is not told of the expiry."),
+    ("nats-kv-dead-holder", "It now names another risk: a holder that is not told of the expiry."),
+    ("quartz-missed-check-in", "The check-ins are as rare as before. The others wait longer."),
+    (
+        "sidekiq-unique-jobs-killed-worker",
+        "It now names another risk: a holder that is not told of the expiry.",
+    ),
 ];
 
 /// Incidents whose fix does not lower the number in `repairs.txt`, with the reason.
@@ -113,24 +127,29 @@ const STAND_INS: &[(&str, &str)] = &[
 
 /// Products whose name is not the `subject` of their incidents, by the beginning of the file name.
 const PRODUCTS: &[(&str, &str)] = &[
+    ("azure-", "Azure Storage"),
     ("bull-", "Bull"),
     ("celery-", "Celery"),
     ("curator-", "Curator"),
     ("deltars-", "delta-rs"),
     ("flink-", "Flink"),
     ("greptimedb-", "GreptimeDB"),
+    ("hangfire-", "Hangfire"),
     ("horizon-", "Laravel Horizon"),
     ("jraft-", "SOFAJRaft"),
     ("kafka-", "Kafka"),
     ("laravel-", "Laravel"),
     ("liquibase-", "Liquibase"),
+    ("oban-", "Oban"),
     ("patroni-", "Patroni"),
     ("pgbouncer-", "PgBouncer"),
+    ("quartz-missed-", "Quartz"),
     ("quartz-", "Quartz.NET"),
     ("redis-py-", "redis-py"),
     ("redisson-", "Redisson"),
     ("servicebus-", "Azure Service Bus"),
     ("shedlock-", "ShedLock"),
+    ("sidekiq-", "sidekiq-unique-jobs"),
     ("slatedb-", "SlateDB"),
     ("solid-queue-", "Solid Queue"),
     ("symfony-", "Symfony"),

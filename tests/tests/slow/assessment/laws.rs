@@ -190,7 +190,7 @@ fn no_pause_damages_a_protected_scenario() {
 
 #[test]
 fn a_preset_and_its_keys_get_the_same_assessment() {
-    for library in document::model::Library::ALL {
+    for library in document::product::Preset::all() {
         let changes = [
             ("lock.kind", library.services()[0]),
             (

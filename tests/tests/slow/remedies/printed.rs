@@ -10,7 +10,8 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use document::model::{Client, Library, Scenario};
+use document::model::{Client, Scenario};
+use document::product::Preset;
 use document::product::{Evidence, EvidenceLevel, Snippet};
 use document::remedies::{Remedy, RemedyKind, Role, Sort};
 use document::{Document, Dur, Table, Value};
@@ -22,7 +23,7 @@ use kernel::Span;
 /// Returns each preset on each of its services, with and without renewals, and each service without a preset.
 fn documents() -> Vec<(String, Document)> {
     let mut all = Vec::new();
-    for library in Library::ALL {
+    for library in Preset::all() {
         for kind in library.services() {
             let document = preset(library.name(), &[("lock.kind", kind)]);
             let mut renewing = document.clone();

@@ -1,6 +1,6 @@
 //! Remedies that the users of a product expect.
 
-use document::model::Library;
+use document::product::Preset;
 use document::remedies::RemedyKind as Kind;
 use explore::{Fix, Fixes};
 
@@ -50,7 +50,7 @@ fn the_short_answer_names_failsafe_mode_only_for_an_outage() {
 
 #[test]
 fn copies_of_a_worker_stay_alike() {
-    let presets = Library::ALL.map(|library| explore::preset(library.name()).unwrap());
+    let presets = Preset::all().map(|library| explore::preset(library.name()).unwrap());
     for document in presets.into_iter().chain([document("late-extensions", &[])]) {
         let scenario = document.scenario().unwrap();
         let of_lint = document.remedies_of_findings(&scenario).into_iter().flatten();

@@ -1,7 +1,8 @@
 //! Combines every preset with every fault and with the keys for restarts and schedules.
 
 use document::Dur;
-use document::model::{FaultKind, Library};
+use document::model::FaultKind;
+use document::product::Preset;
 use fencepost_tests::documents::untitled;
 use kernel::Span;
 use scenario::{Trial, simulate};
@@ -30,7 +31,7 @@ const KEYS: [(&str, &str); 8] = [
 #[test]
 fn the_search_and_the_full_simulation_agree_and_no_sentence_shows_an_endless_lease() {
     let (mut turn, mut runs) = (0_u64, 0);
-    for library in Library::ALL {
+    for library in Preset::all() {
         for (service, fault) in
             library.services().iter().flat_map(|service| FaultKind::ALL.map(|fault| (service, fault)))
         {

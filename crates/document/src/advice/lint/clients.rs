@@ -35,7 +35,7 @@ impl Linter<'_> {
     /// Finds the first worker with the preset of an older version, unless it chooses the behavior itself.
     fn outdated_preset(&mut self) {
         let first = self.scenario.worker.iter().find_map(|worker| {
-            let outdated = worker.client?.product().outdated.as_ref()?;
+            let outdated = self.scenario.preset_of(worker)?.product().outdated.as_ref()?;
             let path = Path::worker(&worker.name, WorkerKey::CLIENT);
             (!self.document.states(self.scenario, worker, outdated.unless)).then_some((path, outdated.text))
         });
@@ -65,7 +65,7 @@ impl Linter<'_> {
         let (Some(gives_up), Some(stops)) = (client.gives_up_after(), client.stops_after()) else { return };
         let only_checks_late = stops <= free_after + client.check_delay();
         // No library has a setting for the interval of its checks.
-        if stops <= free_after || (only_checks_late && worker.client.is_some()) {
+        if stops <= free_after || (only_checks_late && client.preset().is_some()) {
             return;
         }
         let shutdown = client.shutdown_after_loss();

@@ -1,7 +1,7 @@
 //! The possible answers to the questions.
 
 use super::{Answer, Incident, LockPart, Purpose, StorePart};
-use crate::model::Library;
+use crate::model::PresetName;
 
 macro_rules! answers {
     ($($title:literal, $about:literal => $part:expr;)*) => {

@@ -5,7 +5,9 @@ use std::sync::LazyLock;
 use kernel::Span;
 
 use super::{Answer, LOCKS, LockPart, Purpose, Workload};
+use crate::base::nearest;
 use crate::model::{KINDS, Library};
+use crate::product::{Preset, StandIn};
 use crate::syntax::value::Table;
 
 /// Kinds of lock that people write themselves, without renewals.
@@ -60,7 +62,7 @@ pub struct LockChoice {
     /// Workload for which people usually take this lock.
     pub workload: Workload,
     pub(super) kind: String,
-    pub(super) client: Option<Library>,
+    pub(super) client: Option<Preset>,
     /// Keys of the section `lock`, as lines of TOML.
     pub(super) keys: String,
     /// Time until a takeover with the product's own lease, if its file states one.
@@ -68,6 +70,11 @@ pub struct LockChoice {
 }
 
 impl LockChoice {
+    /// Advice for a product that [`Self::search`] does not find.
+    pub const NOT_FOUND: &str = "Fencepost does not know this product. For a job that is handed on after a timeout, take \
+        `message-queue`; for a key or a row that expires, `postgres-row`; and for a lock that ends with its connection, \
+        `postgres-advisory`.";
+
     /// Returns all choices. The first ones are those of [`LOCKS`], in their order.
     pub fn all() -> &'static [Self] {
         static ALL: LazyLock<Vec<LockChoice>> = LazyLock::new(choices);
@@ -78,9 +85,31 @@ impl LockChoice {
         Self::all().iter().find(|lock| lock.name == name)
     }
 
-    /// Returns the client library; `None` for the user's own code, and for a library that has no model.
-    pub const fn library(&self) -> Option<Library> {
+    /// Returns the lock for what a user has typed into a search, and the stand-in if the product has another name.
+    pub fn search(text: &str) -> Option<(&'static Self, Option<StandIn>)> {
+        let text = text.trim().to_ascii_lowercase();
+        if let Some(lock) = Self::named(&text) {
+            return Some((lock, None));
+        }
+        if let Some(stand_in) = StandIn::of(&text) {
+            return Some((Self::named(&stand_in.name)?, Some(stand_in)));
+        }
+        let has_text = |lock: &&Self| !text.is_empty() && lock.title.to_ascii_lowercase().contains(&text);
+        let meant = || Self::named(nearest(&text, Self::all().iter().map(|lock| lock.name.as_str()))?);
+        Self::all().iter().find(has_text).or_else(meant).map(|lock| (lock, None))
+    }
+
+    /// Returns the preset; `None` for the user's own code, and for a library that has no model.
+    pub const fn preset(&self) -> Option<Preset> {
         self.client
+    }
+
+    /// Returns the library that the [preset](Self::preset) is or extends.
+    pub const fn library(&self) -> Option<Library> {
+        match self.client {
+            Some(preset) => preset.library(),
+            None => None,
+        }
     }
 
     /// Returns the name of the library, as an answer to "Which library?".
@@ -93,14 +122,18 @@ impl LockChoice {
 
     /// Returns what tells the lock from the others with the same library.
     pub fn backend_title(&self) -> String {
-        if self.client.is_some() { self.kind.replace('-', " ") } else { self.title.clone() }
+        match self.client.map(Preset::server) {
+            Some(Some(server)) => server.to_owned(),
+            Some(None) => self.kind.replace('-', " "),
+            None => self.title.clone(),
+        }
     }
 
     /// Returns an explanation in one line.
     pub fn about(&self) -> &'static str {
         if self.is_hand_written() {
             "Your own code: by default, it does not notice a lost lock, and only a leader renews."
-        } else if self.client == Some(Library::KafkaConsumer) {
+        } else if self.library() == Some(Library::KafkaConsumer) {
             "The lease here is max.poll.interval.ms."
         } else {
             self.about
@@ -144,6 +177,7 @@ impl LockChoice {
 
     fn of_answer(answer: &Answer<LockPart>) -> Self {
         let LockPart { lock, client, takeover, purpose, .. } = answer.part;
+        let client = client.map(Preset);
         let keys: Table = lock.parse().unwrap_or_default();
         let kind = keys.get("kind").and_then(|kind| kind.as_str()).unwrap_or_default();
         let workload = match purpose {
@@ -157,7 +191,7 @@ impl LockChoice {
     }
 }
 
-fn title_of(library: Library) -> String {
+fn title_of(library: Preset) -> String {
     let age = if library.product().outdated.is_some() { " (older version)" } else { "" };
     format!("{}{age}", library.product().title)
 }
@@ -165,7 +199,7 @@ fn title_of(library: Library) -> String {
 fn choices() -> Vec<LockChoice> {
     let mut all: Vec<LockChoice> = LOCKS.iter().map(LockChoice::of_answer).collect();
     all.extend(WITHOUT_LIBRARY.iter().map(|(kind, title)| LockChoice::of_kind(kind, title)));
-    for library in Library::ALL {
+    for library in Preset::all() {
         let client = Some(library);
         // A library that no file offers begins with its first service.
         let usual = all.iter().position(|lock| lock.client == client).unwrap_or(all.len());

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use kernel::Span;
 
 use super::fault::{IncidentFault, write_hang};
+use super::renewals::{give_up_after, stop_renewing_after_error};
 use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
@@ -14,23 +15,20 @@ use crate::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
 use crate::syntax::value::Value;
-use crate::text::length;
 use crate::values::duration::Dur;
 
 /// The workers have the letters as names.
 const WORKERS_MAX: usize = 26;
 /// Number of Raft servers that survive the loss of one.
 const RAFT_SERVERS_MIN: usize = 3;
-/// Renewals that a client tries before it gives up early.
-const ATTEMPTS: u64 = 4;
-/// Shortest time after which a client gives up.
-const GIVE_UP_MIN: Span = Span::from_millis(100);
 /// Time scale of a lock without a lease.
 const SCALE: Span = Span::from_secs(30);
 /// Time between the starts of two workers.
 const STAGGER: Span = Span::from_secs(1);
 /// Longest failover. This is down-after-milliseconds in the tutorial of Redis Sentinel.
 const FAILOVER_MAX: Span = Span::from_secs(5);
+/// Time from a release to the commit that follows it. A waiting worker gets the lock sooner.
+const COMMIT: Span = Span::from_millis(150);
 /// Time after the last expected event.
 const SLACK: Span = Span::from_secs(10);
 
@@ -61,6 +59,10 @@ pub struct System {
     pub incident_length: Option<Span>,
     /// True if the first job hangs for ever, while its renewals go on.
     pub hangs: bool,
+    /// True if the last write reaches the store after the release, as with a lock inside a transaction.
+    pub commits_after_release: bool,
+    /// True if the client renews the lease until one renewal fails, and does not tell the worker.
+    pub stops_renewing_after_error: bool,
 }
 
 /// Durations that follow from the answers and from the lock's settings.
@@ -95,6 +97,8 @@ impl System {
             incident: Incident::Nothing,
             incident_length: None,
             hangs: false,
+            commits_after_release: false,
+            stops_renewing_after_error: false,
         }
     }
 
@@ -149,9 +153,15 @@ impl System {
             return refuse("only a leader can have Raft's leadership as its lock".into());
         }
         if !self.lock.fits(self.workload) {
-            return refuse(
-                "a queue consumer needs a queue as its lock, and no other workload can have one".into(),
-            );
+            let name = &self.lock.name;
+            return refuse(if self.workload == Workload::QueueConsumer {
+                format!(
+                    "a queue consumer needs a queue as its lock, and `{name}` is none; for jobs in a table, use `oban` or \
+                     `message-queue`"
+                )
+            } else {
+                format!("`{name}` is a queue, so its workload must be a queue consumer")
+            });
         }
         if !self.can_have_incident(self.incident) {
             let why = if self.lock.is_leadership() {
@@ -168,6 +178,12 @@ impl System {
             return refuse(
                 "a read-modify-write replaces a value, so give the name of its store instead".into(),
             );
+        }
+        if self.commits_after_release && self.workload == Workload::Leader {
+            return refuse("a leader does not release its lock, so no commit can follow that".into());
+        }
+        if self.stops_renewing_after_error && self.give_up.is_some() {
+            return refuse("a client that stops renewing without a word does not give up its lock".into());
         }
         if !(1..=WORKERS_MAX).contains(&self.workers) {
             return refuse(format!("a new scenario has 1 to {WORKERS_MAX} workers"));
@@ -219,7 +235,10 @@ impl System {
         if matches!(settings.lock, Lock::RedisReplicated(_)) {
             document.set(&Path::lock(LockKey::DOWN_AFTER), &Dur(times.failover).to_string())?;
         }
-        let needs_renewals = self.workload == Workload::Leader || self.hangs || self.give_up.is_some();
+        let needs_renewals = self.workload == Workload::Leader
+            || self.hangs
+            || self.give_up.is_some()
+            || self.stops_renewing_after_error;
         if needs_renewals
             && self.lock.has_lease()
             && let Some(renewals) = document.remedy(&document.scenario()?, RemedyKind::Renew, None)
@@ -228,6 +247,9 @@ impl System {
         }
         if let Some(after) = self.give_up {
             give_up_after(after, &mut document)?;
+        }
+        if self.stops_renewing_after_error {
+            stop_renewing_after_error(&mut document)?;
         }
         let scenario = document.scenario()?;
         if self.store.part.needs_token && has_no_token(&scenario) {
@@ -308,7 +330,7 @@ impl System {
                 return Err(Problem::of_path("", "this lock has no lease", None).into());
             }
             // A Kafka consumer's heartbeats have a thread of their own, so its batch has until the next poll.
-            let is_kafka = *client == Some(Library::KafkaConsumer);
+            let is_kafka = self.lock.library() == Some(Library::KafkaConsumer);
             let poll_limit = Path::worker("A", WorkerKey::RENEW_MAX_DURATION);
             let key = if is_kafka { poll_limit } else { Path::lock(LockKey::TTL) };
             document.set_value(&key, Value::String(self.lease.clone()))?;
@@ -445,6 +467,14 @@ impl System {
             steps.push(if outer > 1 { format!("{{ repeat = {outer}, steps = [{pass}] }}") } else { pass });
             return steps;
         }
+        if self.commits_after_release {
+            // The transaction shows all its writes at once. The next holder reads before that.
+            let commit =
+                if count > 1 { format!("{{ write = \"{store}\", effects = {count} }}") } else { write };
+            let work = step("work", &Dur(times.job).to_string());
+            steps.extend([work, step("release", lock), step("work", &Dur(COMMIT).to_string()), commit]);
+            return steps;
+        }
         if count > 1 || matches!(self.workload, Workload::Migration | Workload::Job) {
             steps.push(format!("{{ items = {count}, steps = [{work}, {write}] }}"));
         } else {
@@ -453,27 +483,6 @@ impl System {
         steps.push(step("release", lock));
         steps
     }
-}
-
-/// Lets the workers give up their lock after this time without a renewal. They renew often enough to keep it without a fault.
-fn give_up_after(after: Span, document: &mut Document) -> Result<(), Problems> {
-    let scenario = document.scenario()?;
-    let client = Client::of(&scenario, &scenario.worker[0]);
-    let refuse = |message: String| Err(Problem::of_path("", message, None).into());
-    if !client.renews || client.ttl == Span::ZERO {
-        return refuse("only a client that renews a lease can give up early".into());
-    }
-    if !(GIVE_UP_MIN..client.ttl).contains(&after) {
-        let (least, lease) = (length(GIVE_UP_MIN), length(client.ttl));
-        return refuse(format!(
-            "a client gives up after at least {least}, and before its lease of {lease} ends"
-        ));
-    }
-    let every = client.every.min(after.scaled(1, ATTEMPTS));
-    document.set(&Path::worker("A", WorkerKey::RENEW_EVERY), &Dur(every).to_string())?;
-    document
-        .set(&Path::worker("A", WorkerKey::RENEW_GIVE_UP), &format!("{{ after = \"{}\" }}", Dur(after)))?;
-    Ok(())
 }
 
 /// Rounds down to whole seconds, or to tenths below one second.

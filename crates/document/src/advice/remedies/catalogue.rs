@@ -19,6 +19,7 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | CheckBeforeWrite | HoldLonger | ReleaseAfterWork => programs::edit,
         WaitForReplicas => settings::all_replicas,
         SynchronizedClocks => settings::hosts,
+        OneRegion => settings::one_region,
         WaitForReplica | Checkpoints | Counter | ConnectionLock | Etcd => settings::lock,
         Redlock => settings::redlock,
         AtomicClaim | KeepParent | AtomicRelease | Majority | RecheckKey | RestoreBump | LastingToken

@@ -155,7 +155,10 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         (Kind::LimitRenewals, _) if work < most => {
             let is_endless = |client: &Client<'_>| {
-                client.renews && client.ttl > Span::ZERO && client.renew.max_duration.is_none()
+                // A limit of the service, such as the 12 h of SQS, leaves room for one of the user's.
+                let is_distant =
+                    |limit: crate::Dur| limit.0 > most && !client.can_set("worker.renew.max_duration");
+                client.renews && client.ttl > Span::ZERO && client.renew.max_duration.is_none_or(is_distant)
             };
             let (_, every) = edits.extremes(&|client| is_endless(client).then_some(client.every))?;
             // A limit far above the work would only free the lock later.

@@ -61,8 +61,11 @@ impl<'a> Edits<'a> {
         duration: Option<Span>,
         only: Option<&'a str>,
     ) -> Self {
-        let worker =
-            scenario.worker.iter().find(|worker| worker.client.is_some()).or(scenario.worker.first());
+        let worker = scenario
+            .worker
+            .iter()
+            .find(|worker| scenario.preset_of(worker).is_some())
+            .or(scenario.worker.first());
         let (durations, changes, stores) = Default::default();
         Self {
             document,
@@ -109,7 +112,8 @@ impl<'a> Edits<'a> {
             let ancestors = std::iter::successors(Some(worker), |worker| named(worker.extends.as_ref()?));
             ancestors.last().map(|first| &first.name)
         };
-        one.client == other.client && (one.program == other.program || origin(one) == origin(other))
+        self.scenario.preset_of(one) == self.scenario.preset_of(other)
+            && (one.program == other.program || origin(one) == origin(other))
     }
 
     pub(super) fn set(&mut self, path: &Path, value: &str) {

@@ -24,14 +24,15 @@ impl RemedyKind {
             }
             Self::Persistence => {
                 "Change the running server first: if you only edit redis.conf, Redis restarts without its data. \
-                 If CONFIG REWRITE fails, add both settings to its configuration afterwards."
+                 Without a configuration file, CONFIG REWRITE prints an error: then start Redis with `--appendonly yes --appendfsync always`."
             }
             Self::Etcd | Self::Redlock | Self::ConnectionLock => {
                 "Stop all workers for the switch: the new lock does not exclude those with the old code."
             }
             Self::LongerRetention => "The provider must let you choose how long it keeps its keys.",
             Self::LimitRenewals => {
-                "The renewals must end after that time. If the library has no such limit, end the whole program, for example with `timeout`."
+                "The time counts from the grant, not from the start of the program. If the library has no such limit, take the lock, \
+                 and run the work under `timeout -k`, which also ends a process that handles SIGTERM."
             }
             Self::KeepFence => "No write may be more than a day late.",
             Self::TransactionScope => {

@@ -47,7 +47,7 @@ pub(super) fn fit(kind: RemedyKind, edits: &mut Edits<'_>) -> Result<Fitted, Ref
     if needs_setting
         && main.is_none()
         && named.is_none()
-        && client.is_some_and(|client| client.worker.client.is_some())
+        && client.is_some_and(|client| client.preset().is_some())
     {
         return Err(Refusal::Lacks);
     }

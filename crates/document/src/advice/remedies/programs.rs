@@ -20,7 +20,7 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         let period = edits.extremes(&|client| Some(client.worker.every?.0));
         let most = period.map_or(most, |(every, _)| most.min(every.scaled(9, 10)));
         let client = edits.client()?;
-        let is_own_schedule = period.is_some() && client.worker.client.is_none();
+        let is_own_schedule = period.is_some() && client.preset().is_none();
         if scenario.lock.is_plain() && (client.named_remedy(kind).is_some() || is_own_schedule) {
             return hold_at_least(edits, most);
         }

@@ -4,7 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::base::{FaultKey, HostKey, LockKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
+use crate::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
     Wait, Worker,
@@ -13,7 +13,7 @@ use crate::syntax::value::Value;
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
 pub fn has_no_token(scenario: &Scenario) -> bool {
-    scenario.worker.iter().any(Worker::lacks_token) || !scenario.lock.issues_tokens()
+    scenario.worker.iter().any(|worker| scenario.lacks_token(worker)) || !scenario.lock.issues_tokens()
 }
 
 /// Gives each [risky setting](crate::risks) of this remedy its safe value.
@@ -77,7 +77,8 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         (Kind::Counter, Lock::Redis(_) | Lock::RedisReplicated(_)) => (
             LockKey::TOKEN,
             "counter",
-            has_no_token(edits.scenario) && !edits.scenario.worker.iter().any(Worker::lacks_token),
+            has_no_token(edits.scenario)
+                && !edits.scenario.worker.iter().any(|worker| edits.scenario.lacks_token(worker)),
         ),
         (Kind::Etcd, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Lab(_)) => return etcd(edits),
         (Kind::ConnectionLock, Lock::PostgresRow(_)) => {
@@ -121,7 +122,7 @@ fn etcd(edits: &mut Edits<'_>) -> Option<()> {
     if edits.document.at(&Path::lock(LockKey::TTL)).is_none() && lock.ttl().0 > Span::ZERO {
         edits.lock(LockKey::TTL, &text(lock.ttl().0));
     }
-    edits.workers(WorkerKey::CLIENT, "etcd-mutex", &|client| client.worker.client.is_some());
+    edits.workers(WorkerKey::CLIENT, "etcd-mutex", &|client| client.preset().is_some());
     Some(())
 }
 
@@ -215,7 +216,7 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 /// library has a setting for it.
 fn gives_up_early(client: &Client<'_>) -> bool {
     let GiveUp::After(after) = client.give_up else { return false };
-    let is_own_code = client.worker.client.is_none() && !matches!(client.scenario.lock, Lock::Kubernetes(_));
+    let is_own_code = client.preset().is_none() && !matches!(client.scenario.lock, Lock::Kubernetes(_));
     is_own_code && client.renews && after.0.times(2) <= client.expires_after
 }
 
@@ -262,5 +263,21 @@ pub(super) fn hosts(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
             edits.set(&Path::host(&host.name, HostKey::DRIFT_PPM), "0");
         }
     }
+    Some(())
+}
+
+/// Leads the workers to the first region. A worker uses the nearest one, so the others get the longest links.
+pub(super) fn one_region(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let lock = &edits.scenario.lock;
+    let others = lock.has_regions().then(|| &lock.nodes()[1..])?;
+    let others = Value::Array(others.iter().cloned().map(Value::String).collect());
+    let network = &edits.scenario.network;
+    let delays = network.link.iter().filter_map(|link| link.delay).chain(network.delay);
+    let longest = delays.map(|delay| delay.0).max().unwrap_or_default() + Span::from_secs(1);
+    let link = format!("from = 'workers'\nto = {others}\ndelay = '{}'", text(longest)).parse().ok()?;
+    let path = Path::network(NetworkKey::LINK);
+    let mut links = edits.document.at(&path).and_then(Value::as_array).unwrap_or_default().to_vec();
+    links.push(Value::Table(link));
+    edits.set(&path, &Value::Array(links).to_string());
     Some(())
 }

@@ -82,9 +82,8 @@ fn needs_retry(scenario: &Scenario, worker: &Worker, stores: &[&str]) -> bool {
 
 /// Returns the remedy by which the lock's own database would check each write. A library keeps its lease row to itself.
 fn database_check(scenario: &Scenario) -> Option<Kind> {
-    let has_library = scenario.worker.iter().any(|worker| worker.client.is_some());
     match scenario.lock {
-        Lock::PostgresRow(_) if !has_library => Some(Kind::CheckLeaseRow),
+        Lock::PostgresRow(_) if !scenario.has_preset() => Some(Kind::CheckLeaseRow),
         Lock::PostgresAdvisory(_) => Some(Kind::WriteOnLockConnection),
         _ => None,
     }

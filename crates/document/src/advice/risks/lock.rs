@@ -6,11 +6,12 @@ use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
-    AdvisoryScope, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, FaultKind, Lock,
+    AdvisoryScope, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, Fault, FaultKind, Lock,
     Persistence, Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario,
     Takeover, Timestamps, ZookeeperToken,
 };
 use crate::product::FixedBehavior;
+use crate::text::fault_text::FaultDetails;
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
 
@@ -24,6 +25,14 @@ const RESTORE_BUMP: u64 = 1_000_000_000;
 fn grant_whole_session(lock: &mut Lock) {
     if let Lock::Zookeeper(servers) = lock {
         servers.tick = Dur(servers.ttl.0.scaled(1, 20));
+    }
+}
+
+fn keep_first_region(lock: &mut Lock) {
+    match lock {
+        Lock::DynamodbItem(table) => table.nodes.truncate(1),
+        Lock::DynamodbLockClient(table) => table.nodes.truncate(1),
+        _ => {}
     }
 }
 
@@ -65,6 +74,13 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         remedy(Remedy::AtomicRelease, "atomic")
         .cause(Sign::Deleted, "releases do not check the owner")
         .warning(Rule::UncheckedRelease, deletes_next));
+
+    // The runs without this setting have only the first region, so no fault may name another one.
+    let names_other_region = |fault: &Fault| lock.nodes()[1..].contains(&FaultDetails::of(fault).on);
+    if lock.has_regions() && !scenario.fault.iter().any(names_other_region) {
+        all.push_mut(Risk::new("nodes", keep_first_region))
+            .cause(Sign::Always, "each region grants the lock by itself");
+    }
 
     // Grants that the service can lose
     let (lag, replicas) = match lock {

@@ -238,7 +238,7 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
     }
     // Names of nodes repeat only after the parent was deleted.
     let is_zookeeper = matches!(*client.lock, Lock::Zookeeper(_));
-    let has_plain_name = is_zookeeper && worker.client.is_none();
+    let has_plain_name = is_zookeeper && client.preset().is_none();
     if worker.release_checks_owner.map_or(has_plain_name, |checks| !checks) {
         let risk =
             add(all, WorkerKey::RELEASE_CHECKS_OWNER, |worker| worker.release_checks_owner = Some(true))
@@ -266,7 +266,7 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
     }
     if worker.send_token == Some(false) {
         let risk = add(all, WorkerKey::SEND_TOKEN, |worker| worker.send_token = None);
-        match worker.lacks_token() {
+        match client.scenario.lacks_token(worker) {
             true => risk.cause(Sign::Fenced, "gets no token from its library"),
             false => risk.cause(Sign::Fenced, "writes without its token").remedy(Remedy::SendToken, "true"),
         };

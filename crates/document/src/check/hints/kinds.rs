@@ -1,17 +1,27 @@
 //! Leads from the name of a product to its lock kind and preset, and from other names to kinds of stores
 //! and faults.
 
-use super::products::Catalogue;
+use super::products::{Catalogue, Product};
 use super::with_note;
-use crate::base::{list, plain};
+use crate::base::nearest::longer_forms;
+use crate::base::{list, nearest, plain};
 use crate::model::KINDS;
+use crate::product::Preset;
+
+/// Returns the product that a word names. A part of the word does not count if the whole is like a `valid` one.
+fn product_unless_typo<'c>(catalogue: &'c Catalogue, word: &str, valid: &[&str]) -> Option<Product<'c>> {
+    let product = catalogue.product_called(word)?;
+    let is_like_valid = nearest(word, valid.iter().copied()).is_some() || longer_forms(word, valid).len() > 1;
+    (product.is_called(word) || !is_like_valid).then_some(product)
+}
 
 /// Returns the hint for an unknown `lock.kind`.
 pub(super) fn lock_kind(catalogue: &Catalogue, word: &str) -> Option<String> {
     if KINDS.iter().any(|kind| plain(kind.name) == plain(word)) {
         return None;
     }
-    let product = catalogue.products().find(|product| product.is_called(word))?;
+    let product =
+        product_unless_typo(catalogue, word, &KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>())?;
     let kinds = product.kinds();
     let text = match product.client() {
         "" => format!("for {}, use {}", product.title(), list(&kinds, "or")),
@@ -26,7 +36,7 @@ pub(super) fn lock_kind(catalogue: &Catalogue, word: &str) -> Option<String> {
 
 /// Returns the hint for an unknown `client` in a document with the lock kind `kind`.
 pub(super) fn client(catalogue: &Catalogue, word: &str, kind: &str) -> Option<String> {
-    let product = catalogue.products().find(|product| product.is_called(word))?;
+    let product = product_unless_typo(catalogue, word, &Preset::all().map(Preset::name).collect::<Vec<_>>())?;
     let (title, kinds) = (product.title(), product.kinds());
     let mut text = match product.client() {
         "" => format!("for {title}, leave `client` out"),

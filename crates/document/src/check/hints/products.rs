@@ -4,6 +4,9 @@
 use crate::base::plain;
 use crate::syntax::value::{Table, Value};
 
+/// Words of a text among which a name is looked for.
+const WORDS_MAX: usize = 6;
+
 /// The parsed file.
 pub(super) struct Catalogue(Table);
 
@@ -29,6 +32,16 @@ impl Catalogue {
 
     pub(super) fn products(&self) -> impl Iterator<Item = Product<'_>> {
         self.0.get("product").and_then(Value::as_array).unwrap_or_default().iter().map(Product)
+    }
+
+    /// Returns the product that a text names: as a whole, or else with the first and longest run of its words.
+    pub(super) fn product_called(&self, text: &str) -> Option<Product<'_>> {
+        let words: Vec<&str> = text.split([' ', '-', '_', '.', ':', '/']).take(WORDS_MAX).collect();
+        let runs = (0..words.len()).flat_map(|from| (from + 1..=words.len()).rev().map(move |to| from..to));
+        let mut names = std::iter::once(text.to_owned()).chain(runs.map(|run| words[run].concat()));
+        names.find_map(|name| {
+            self.products().find(|product| product.is_called(&name) || product.has_title(&name))
+        })
     }
 
     pub(super) fn settings(&self) -> Vec<Setting<'_>> {
@@ -65,6 +78,10 @@ impl<'c> Product<'c> {
     }
     pub(super) fn is_called(self, word: &str) -> bool {
         is_among(word, self.text("names")) || is_among(word, self.client())
+    }
+
+    fn has_title(self, word: &str) -> bool {
+        is_among(word, &self.title().replace(' ', ""))
     }
     fn text(self, key: &str) -> &'c str {
         self.0.get(key).and_then(Value::as_str).unwrap_or_default()

@@ -385,7 +385,7 @@ pub(super) static DYNAMODB_ITEM: Kind = Kind {
     about: "An item with an expiry time and an epoch. Each client uses its own wall clock, so leases overlap if the clocks differ by more than the margin.",
     shape: Shape::SingleRecord,
     nodes_min: 1,
-    nodes_max: 1,
+    nodes_max: 3,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(SECOND),

@@ -284,6 +284,10 @@ impl Lock {
     pub fn has_failover(&self) -> bool {
         self.kind().shape.has_leader() || self.nodes().len() == 1
     }
+    /// Returns true if the nodes are the regions of a global table, each of which grants the lock by itself.
+    pub fn has_regions(&self) -> bool {
+        self.kind().shape == Shape::SingleRecord && self.nodes().len() > 1
+    }
     /// Returns true if grants do not wait for the replicas, and these get each one at once. Real replicas can lag.
     pub fn has_replicas_without_lag(&self) -> bool {
         let lacks_lag = match self {

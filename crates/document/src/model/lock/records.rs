@@ -159,7 +159,7 @@ pub(super) static DYNAMODB_LOCK_CLIENT: Kind = Kind {
     about: "A waiting client takes over when the record's version has not changed for a full lease duration. The version is random, so it cannot serve as a token.",
     shape: Shape::SingleRecord,
     nodes_min: 1,
-    nodes_max: 1,
+    nodes_max: 3,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(SECOND),

@@ -65,7 +65,7 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
         // The algorithm demands this, or that a crashed server stays down for a whole lease.
         Lock::Redlock(_) => document.set(&Path::lock(LockKey::PERSISTENCE), "always"),
         // The usual client is Curator, which reports a lost session only after the next holder has begun.
-        Lock::Zookeeper(_) if preset.worker[0].client.is_none() => {
+        Lock::Zookeeper(_) if !preset.has_preset() => {
             document.set(&Path::worker("A", WorkerKey::RENEW_ANCHOR), "sent")
         }
         _ => Ok(()),

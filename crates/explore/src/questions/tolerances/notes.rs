@@ -107,7 +107,7 @@ fn defaults_of_model(configuration: &Configuration, figures: &[Tolerance]) -> Op
 /// Returns true if only the model's default makes the holder release its lease after SIGTERM.
 fn needs_handler(configuration: &Configuration, figures: &[Tolerance]) -> bool {
     let Client { worker, lock, .. } = configuration.client();
-    worker.client.is_none()
+    configuration.client().preset().is_none()
         && worker.release_on_terminate.is_none()
         && !matches!(*lock, Lock::PostgresAdvisory(_) | Lock::Handover(_) | Lock::Raft(_) | Lock::None(_))
         && figures.iter().any(|tolerance| tolerance.figure == Figure::TakeoverStop)

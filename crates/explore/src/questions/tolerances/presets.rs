@@ -1,14 +1,15 @@
 //! Documents with the defaults of a client library or a lock service.
 
-use document::model::{Client, KINDS, Library, Lock};
+use document::model::{Client, KINDS, Lock};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
+use document::product::{Preset, StandIn};
 use document::{Document, Path, Problem, Problems, WorkerKey, hint};
 
 use super::edits::add;
 
 /// Returns the names of all client libraries, then those of all lock services.
 pub fn presets() -> Vec<&'static str> {
-    Library::ALL.iter().map(|library| library.name()).chain(KINDS.iter().map(|kind| kind.name)).collect()
+    Preset::all().map(Preset::name).chain(KINDS.iter().map(|kind| kind.name)).collect()
 }
 
 /// Returns a document with the defaults of a client library, or of a lock service and its usual client.
@@ -17,12 +18,15 @@ pub fn presets() -> Vec<&'static str> {
 /// # Errors
 /// If the name is not one of [`presets`].
 pub fn preset(name: &str) -> Result<Document, Problems> {
-    let library = Library::ALL.into_iter().find(|library| library.name() == name);
+    let library = Preset::named(name);
     let Some(kind) = library.map_or_else(
         || KINDS.iter().map(|kind| kind.name).find(|kind| *kind == name),
         |library| library.services().first().copied(),
     ) else {
-        let (message, hint) = (format!("unknown preset `{name}`"), hint(name, presets()));
+        let (message, hint) = (
+            format!("unknown preset `{name}`"),
+            StandIn::of(name).map(|found| found.hint()).or_else(|| hint(name, presets())),
+        );
         return Err(Problem { path: "preset".to_owned(), line: None, message, hint }.into());
     };
     let lock = library.and_then(lock_of).unwrap_or_else(|| format!("{{ kind = \"{kind}\" }}"));
@@ -66,7 +70,7 @@ start   = "500ms"
 }
 
 /// Returns the section `lock` that a new document has for a library.
-fn lock_of(library: Library) -> Option<String> {
+fn lock_of(library: Preset) -> Option<String> {
     let incident = INCIDENTS.iter().find(|incident| incident.part == Incident::Nothing)?;
     LOCKS.iter().find_map(|lock| {
         let document = Answers { lock, store: STORES.first()?, workers: 1, incident }.document().ok()?;

@@ -189,7 +189,7 @@ fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
     // The worker's own code has a margin, or needs one for its shutdown and has no deadline that provides it.
     let is_stated = client.margin > Span::ZERO && document.states(client.scenario, client.worker, "margin");
     let is_needed = client.shutdown_after_loss() > Span::ZERO
-        && client.worker.client.is_none()
+        && client.preset().is_none()
         && list.iter().all(|known| known.role != Deadline);
     if (is_stated || is_needed) && client.give_up == GiveUp::StopTime && !list.is_empty() {
         list.extend(setting(product::Setting::MARGIN.with(client.margin)));

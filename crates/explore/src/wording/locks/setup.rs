@@ -101,7 +101,8 @@ impl LockRow {
     }
 
     fn own_text(&self) -> String {
-        let client = self.preset.worker[0].client.map(|client| format!(" with {}", client.name()));
+        let client =
+            self.preset.preset_of(&self.preset.worker[0]).map(|client| format!(" with {}", client.name()));
         format!(
             "{}{}, in the scenario as it is{}. The faults also have other lengths, and hit its other processes.",
             self.preset.lock.kind().name,
@@ -111,7 +112,7 @@ impl LockRow {
     }
 
     pub(super) fn preset_text(&self) -> Option<String> {
-        let has_library = self.preset.worker[0].client.is_some();
+        let has_library = self.preset.has_preset();
         let text = match &self.preset.lock {
             Lock::RedisReplicated(_) => {
                 return Some(format!(

@@ -1,7 +1,7 @@
 //! Reads from a waiter's messages what it waits for while nothing else keeps it out.
 
 use actors::types::{Msg, SimTypes};
-use document::model::Lock;
+use document::model::{Lock, Wait};
 use kernel::{InputKind, ProcessId, Record, RecordKind, SimTime, Trace, Wall};
 use locks::{ClockReading, RequestPurpose};
 
@@ -107,6 +107,13 @@ impl<'a> Attempts<'a> {
                     self.refusal(at).or(is_answered.then_some(Reason::Answer(worker)))
                 }
                 (State::Sleeps, _) if matches!(self.run.scenario.lock, Lock::Handover(_)) => self.refusal(at),
+                // The delete would wake this worker before its next request.
+                (State::Sleeps, _)
+                    if self.watches()
+                        && let Some(overdue) = self.refusal(at) =>
+                {
+                    Some(overdue)
+                }
                 (State::BacksOff, _) => Some(Reason::Reconnect(worker)),
                 (_, Some(pause)) if at < pause.from => self.refusal(at),
                 // Nothing shows that the attempt after this pause would have succeeded.
@@ -141,6 +148,11 @@ impl<'a> Attempts<'a> {
                 && (deadline.set..until).contains(&read.at)
         })?;
         Some((seen.at, clocks.after(host, seen.at, deadline.until.since(deadline.set))))
+    }
+
+    fn watches(&self) -> bool {
+        let (scenario, name) = (self.run.scenario, self.run.activity.topology.name(self.worker));
+        scenario.worker.iter().any(|worker| worker.name == name && scenario.wait(worker) == Wait::Watch)
     }
 
     fn pause(&self, pause: &Interval) -> Reason<'a> {

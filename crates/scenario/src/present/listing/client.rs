@@ -81,7 +81,7 @@ impl Describer<'_> {
         };
         let source = if keys.iter().any(is_stated) {
             Source::Document
-        } else if is_of_library && worker.client.is_some() {
+        } else if is_of_library && self.client.preset().is_some() {
             Source::Preset
         } else {
             Source::Default
@@ -148,7 +148,7 @@ impl Describer<'_> {
     }
 
     fn is_known(&self, question: Question) -> bool {
-        self.client.worker.client.is_some_and(|library| library.product().is_known(question))
+        self.client.preset().is_some_and(|library| library.product().is_known(question))
     }
 
     fn has_lease(&self) -> bool {

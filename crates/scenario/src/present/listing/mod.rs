@@ -113,7 +113,7 @@ impl Program {
 
     fn add_worker(&mut self, document: &Document, client: &Client<'_>) {
         self.workers.push(client.worker.name.clone());
-        let library = client.worker.client.map(|library| library.product().title);
+        let library = client.preset().map(|library| library.product().title);
         self.libraries.extend(library.filter(|title| !self.libraries.contains(title)));
         for new in client::behaviour(document, client, &self.lines) {
             if let Some(known) = self.behaviour.iter_mut().find(|known| known.is_like(&new)) {

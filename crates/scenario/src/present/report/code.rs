@@ -84,7 +84,8 @@ fn filled_samples(scenario: &Scenario) -> Vec<FilledSample> {
     };
     let mut all = Vec::new();
     if let Some(worker) = worker
-        && let Some(lock @ LockSample { sample, .. }) = samples::of_lock(&scenario.lock, worker.client)
+        && let Some(lock @ LockSample { sample, .. }) =
+            samples::of_lock(&scenario.lock, scenario.preset_of(worker))
     {
         all.push(fill(sample, "", differences::of_lock(lock, &Client::of(scenario, worker))));
     }

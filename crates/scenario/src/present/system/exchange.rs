@@ -20,7 +20,9 @@ pub fn exchange(run: &Run, step: &FocusStep) -> Option<(SimTime, SimTime)> {
             .take(DELAYS_BEFORE as usize)
             .collect();
     let sent = causes.iter().filter_map(|sent| run.trace.get(*sent));
-    let others = run.topology.group(Group::LockService).chain(run.topology.group(Group::Workers));
+    // A region decides without the others.
+    let servers = run.topology.group(Group::LockService).filter(|_| !run.scenario.lock.has_regions());
+    let others = servers.chain(run.topology.group(Group::Workers));
     let partner = others.map(|member| member.process).find(|other| *other != server)?;
     let delay = run.usual_delay(server, partner);
     if run.is_recorded() || delay == Span::ZERO {

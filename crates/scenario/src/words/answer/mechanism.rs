@@ -51,7 +51,7 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
         LeaseClock::Server => {
             let topology = run.activity.topology;
             let role = if topology.only_server().is_some() { "server" } else { leader_role(topology) };
-            let service = possessive(&service_name(&run.scenario.lock));
+            let service = possessive(&service_name(run.scenario));
             return Phrase::words(format!("leases expire by the clock of {service} {role}"));
         }
         LeaseClock::Later(server) => {

@@ -138,7 +138,7 @@ fn circumstance_phrase(run: &Assessor<'_>, circumstance: Circumstance) -> Phrase
         Circumstance::Monotonic(process) => {
             let is_server = topology.members[process.index()].group == Group::LockService;
             let rest = "measures leases on the monotonic clock, which a jump does not move";
-            if is_server { by_service(&run.scenario.lock, rest) } else { about(process, rest) }
+            if is_server { by_service(run.scenario, rest) } else { about(process, rest) }
         }
         Circumstance::WaiterDecides(server) => Phrase::words(format!(
             "the waiting worker's clock decides when a lease is over, not {}",

@@ -147,7 +147,7 @@ fn unrenewed(client: &Client<'_>) -> String {
     let mut settings = client.settings().into_iter().map(|value| value.setting);
     let (job, ttl) = (rounded_length(job), rounded_length(client.ttl));
     match settings.find(|setting| setting.key == "lock.ttl") {
-        Some(setting) if client.worker.client.is_some() => {
+        Some(setting) if client.preset().is_some() => {
             format!("works for {job}, longer than its {} of {ttl}", setting.name)
         }
         Some(_) | None => format!("works for {job} but {text}"),

@@ -118,7 +118,7 @@ impl Narrator<'_> {
                 let release =
                     if is_queue(scenario) && !self.has_given_back() { "acknowledgement" } else { "release" };
                 let why = if was_down {
-                    format!(" while {} was down", service_name(&scenario.lock))
+                    format!(" while {} was down", service_name(scenario))
                 } else {
                     String::new()
                 };

@@ -238,7 +238,7 @@ fn clients(
 ) -> Vec<Rc<locks::ClientConfig>> {
     let policy = Policy { identity: identity(scenario, topology, worker), ..policy(scenario, worker) };
     let requested = scenario.lock.for_worker(worker);
-    let service = Service::new(&requested, topology);
+    let service = Service::new(&requested, topology).seen_from(process, &scenario.network, topology);
     locks.iter().map(|lock| service.client(process, lock.as_str().into(), policy)).collect()
 }
 

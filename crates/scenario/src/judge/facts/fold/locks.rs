@@ -302,7 +302,9 @@ impl Fold<'_> {
         knows: impl Iterator<Item = &'l LeaseId>,
     ) {
         let newest = self.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
-        let is_deposed = newest.is_some_and(|leader_term| leader_term.process != record.process);
+        // A region of a global table is, like a deposed leader, responsible only for its own grants.
+        let is_region = self.topology.shape == Shape::SingleRecord && self.topology.only_server().is_none();
+        let is_deposed = is_region || newest.is_some_and(|leader_term| leader_term.process != record.process);
         let known: Vec<&LeaseId> = knows.collect();
         for place in self.index.open.clone() {
             let (lease, server) = &mut self.index.lease_records[place];

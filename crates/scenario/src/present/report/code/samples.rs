@@ -1,6 +1,7 @@
 //! The files of the folder `code`: what each one does, and how it was checked.
 
-use document::model::{AdvisoryScope, Library, Lock, RedisToken, Scenario, Store, StoreKind};
+use document::model::{AdvisoryScope, Lock, RedisToken, Scenario, Store, StoreKind};
+use document::product::Preset;
 use document::remedies::RemedyKind;
 
 const RUN: &str = "This code was run against a real server.";
@@ -85,7 +86,7 @@ const LOCKS: &[LockSample] = &[
     LockSample { stops: false, has_token: false, ..LockSample::of(sample!("lock", "shedlock.java", READ)) },
 ];
 
-pub(super) fn of_lock(lock: &Lock, client: Option<Library>) -> Option<LockSample> {
+pub(super) fn of_lock(lock: &Lock, client: Option<Preset>) -> Option<LockSample> {
     let file = match (client, lock) {
         // Every sample has a lease.
         _ if lock.never_expires() => return None,
@@ -108,7 +109,7 @@ fn ends_with_transaction(lock: &Lock) -> bool {
 }
 
 pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Option<Sample> {
-    let has_library = scenario.worker.iter().any(|worker| worker.client.is_some());
+    let has_library = scenario.has_preset();
     Some(match store.kind {
         StoreKind::Unfenced => sample!("store", "unfenced.sql", RUN),
         StoreKind::FencedRow => sample!(

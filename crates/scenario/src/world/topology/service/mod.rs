@@ -9,9 +9,9 @@ use std::rc::Rc;
 use kernel::{ProcessId, Span};
 use locks::{ClientConfig, ClientKind, HolderQuery, Policy, claim};
 
-use super::{Group, Topology};
+use super::{Group, Topology, usual_delay};
 use actors::{Actor, BackgroundWriter};
-use document::model::{Lock, Reads};
+use document::model::{Lock, Network, Reads};
 
 /// Settings that all servers and clients share.
 pub(super) struct Service<'a> {
@@ -34,6 +34,18 @@ impl<'a> Service<'a> {
     pub(super) fn new(lock: &'a Lock, topology: &Topology) -> Self {
         let of = |group| topology.group(group).map(|member| member.process);
         Self { lock, members: of(Group::LockService).collect(), beside: of(Group::Workers).collect() }
+    }
+
+    /// Returns the service as a client sees it. Of a global table, that is the region with the shortest link.
+    pub(super) fn seen_from(self, client: ProcessId, network: &Network, topology: &Topology) -> Self {
+        if !self.lock.has_regions() {
+            return self;
+        }
+        let delay = |region: &ProcessId| {
+            usual_delay(network, topology, topology.host_of(client), topology.host_of(*region))
+        };
+        let nearest = self.members.iter().copied().min_by_key(delay);
+        Self { members: nearest.into_iter().collect(), ..self }
     }
 
     pub(super) fn members(&self) -> Rc<[ProcessId]> {

@@ -12,6 +12,7 @@ use locks::postgres_row::{PostgresRow, Release};
 use locks::record::{ExpiryRule, RecordRules};
 use locks::redis::Redis;
 use locks::redis_replicated::{self, RedisReplicated};
+use locks::regions::Region;
 use locks::service::{Durability, ServerConfig};
 use locks::{
     AnyService, ClientKind, Token, claim, dynamodb_lock_client, handover, kubernetes, record, redlock,
@@ -167,10 +168,11 @@ impl ServiceSetup for model::PostgresRow {
 }
 
 impl ServiceSetup for model::DynamodbItem {
-    fn server(&self, _members: &Rc<[ProcessId]>, _me: ProcessId) -> Actor {
+    fn server(&self, members: &Rc<[ProcessId]>, me: ProcessId) -> Actor {
         let deleted_after = self.deleted_after.map(|after| after.0);
         let service = DynamodbItem::new(Token(self.epoch), self.clock_margin.0, deleted_after)
-            .keep_latest_expiry(self.keep_latest_expiry);
+            .keep_latest_expiry(self.keep_latest_expiry)
+            .in_region(Region::among(members, me));
         single_server(AnyService::DynamodbItem(service), Durability::BeforeAnswer)
     }
     fn client(&self, _servers: usize) -> ClientKind {
@@ -179,8 +181,9 @@ impl ServiceSetup for model::DynamodbItem {
 }
 
 impl ServiceSetup for model::DynamodbLockClient {
-    fn server(&self, _members: &Rc<[ProcessId]>, _me: ProcessId) -> Actor {
-        single_server(AnyService::Records(dynamodb_lock_client::server()), Durability::BeforeAnswer)
+    fn server(&self, members: &Rc<[ProcessId]>, me: ProcessId) -> Actor {
+        let records = dynamodb_lock_client::server().in_region(Region::among(members, me));
+        single_server(AnyService::Records(records), Durability::BeforeAnswer)
     }
     fn client(&self, _servers: usize) -> ClientKind {
         ClientKind::Record(record::Protocol::new(RecordRules {

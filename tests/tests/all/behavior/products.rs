@@ -1,0 +1,165 @@
+//! Presets that are only a file, and the models that stand for other products.
+
+use document::model::{Client, Library, Scenario};
+use document::new_document::{LockChoice, System, Workload};
+use document::product::{Preset, StandIn};
+use document::remedies::RemedyKind;
+use document::{Document, Dur};
+use fencepost_tests::documents::untitled;
+use kernel::Span;
+use scenario::{Run, simulate};
+
+use super::{error, run};
+
+fn outside_library() -> impl Iterator<Item = Preset> {
+    Preset::all().skip(Library::ALL.len())
+}
+
+fn with_pause(preset: Preset) -> Document {
+    let mut document = explore::preset(preset.name()).unwrap();
+    document.set("fault", "[{ id = 'f', kind = 'pause', on = 'A', at = '500ms', for = '90s' }]").unwrap();
+    document
+}
+
+fn trace(run: &Run) -> String {
+    let mut text = String::new();
+    run.trace.records().iter().for_each(|record| record.write_line("", &mut text));
+    text
+}
+
+#[test]
+fn the_name_of_a_preset_does_not_affect_the_trace() {
+    assert!(outside_library().count() >= 7);
+    for preset in outside_library() {
+        let named = with_pause(preset).scenario().unwrap();
+        let unnamed = Scenario { spelling: kernel::Map::new(), ..named.clone() };
+        assert_eq!(named.preset_of(&named.worker[1]), Some(preset));
+        assert_eq!(unnamed.preset_of(&unnamed.worker[1]), preset.library().map(Preset::of));
+        assert_eq!(trace(&simulate(&named)), trace(&simulate(&unnamed)), "{}", preset.name());
+    }
+}
+
+const MIXED: &str = r#"
+duration = "1m"
+lock = { kind = "postgres-row", ttl = "30s" }
+worker = [
+  { name = "A", client = "shedlock-mongodb", program = [{ acquire = "job" }] },
+  { name = "B", extends = "A", client = "shedlock" },
+  { name = "C", extends = "B", client = "nats-kv" },
+  { name = "D", extends = "C" },
+]"#;
+
+#[test]
+fn each_worker_has_the_preset_that_it_states_or_inherits() {
+    let scenario = untitled(MIXED, &[]).scenario().unwrap();
+    let of = |worker| (scenario.preset_of(worker).unwrap().name(), worker.client);
+    let shedlock = Some(Library::Shedlock);
+    assert_eq!(
+        scenario.worker.iter().map(of).collect::<Vec<_>>(),
+        [("shedlock-mongodb", shedlock), ("shedlock", shedlock), ("nats-kv", None), ("nats-kv", None)]
+    );
+}
+
+#[test]
+fn a_document_cannot_state_the_record_of_a_preset_or_use_one_on_another_service() {
+    let recorded = untitled(&format!("spelling = {{ 'client of A' = 'oban' }}{MIXED}"), &[]).scenario();
+    assert!(recorded.unwrap_err().0[0].path.starts_with("spelling"));
+    assert!(error(MIXED, &[("worker.C.client", "oban")]).contains("worker.C.client"));
+}
+
+#[test]
+fn the_answers_name_the_products_own_server() {
+    for preset in outside_library().filter(|preset| preset.server().is_some()) {
+        let document = with_pause(preset);
+        let scenario = document.scenario().unwrap();
+        let run = simulate(&scenario).explained();
+        assert_eq!(Some(run.terms.service), preset.server());
+        let mut texts = vec![fencepost_tests::explained::text_of(&run)];
+        texts.extend(document.lint(&scenario).into_iter().map(|finding| finding.problem.message));
+        texts.extend(
+            Client::of(&scenario, &scenario.worker[0])
+                .evidence()
+                .not_modelled
+                .iter()
+                .map(ToString::to_string),
+        );
+        let stand_in = scenario.lock.product().title;
+        assert_eq!(texts.iter().find(|text| text.contains(stand_in)), None, "{}", preset.name());
+    }
+}
+
+#[test]
+fn a_product_is_found_by_its_name_or_gets_a_stand_in() {
+    for (text, lock) in [
+        ("Oban", "oban"),
+        ("azure-blob", "azure-blob-lease"),
+        ("Agenda on MongoDB", "message-queue"),
+        ("mongodb", "postgres-row"),
+        ("go-redsync/redsync", "redlock"),
+        ("GoodJob", "postgres-advisory"),
+        ("redison", "redisson"),
+    ] {
+        assert_eq!(LockChoice::search(text).map(|(found, _)| &*found.name), Some(lock), "{text}");
+    }
+    assert!(LockChoice::search("").is_none() && StandIn::of("no such thing").is_none());
+}
+
+fn system(workload: Workload, lock: &str) -> System {
+    let mut system = System::new(workload);
+    system.lock = LockChoice::named(lock).unwrap();
+    system
+}
+
+fn result(system: &System) -> Run {
+    simulate(&system.document().unwrap().scenario().unwrap())
+}
+
+#[test]
+fn a_commit_after_the_release_loses_an_update_without_a_fault() {
+    let mut stock = system(Workload::ReadModifyWrite, "redisson4");
+    stock.job = Some(Span::from_millis(200));
+    assert!(!result(&stock).assessment.is_unsafe);
+    stock.commits_after_release = true;
+    assert!(result(&stock).assessment.is_unsafe);
+}
+
+#[test]
+fn renewals_that_stop_after_an_error_need_an_error_to_do_damage() {
+    let mut job = system(Workload::Job, "redis");
+    (job.lease, job.job, job.stops_renewing_after_error) =
+        ("60s".to_owned(), Some(Span::from_secs(180)), true);
+    assert!(!result(&job).assessment.is_unsafe);
+    let mut document = job.document().unwrap();
+    document
+        .set("fault", "[{ id = 'f', kind = 'partition', from = 'A', to = 'lock', at = '10s', for = '25s' }]")
+        .unwrap();
+    assert!(simulate(&document.scenario().unwrap()).assessment.is_unsafe);
+    document.set("worker.A.renew.max_failures", "100").unwrap();
+    assert!(!simulate(&document.scenario().unwrap()).assessment.is_unsafe);
+}
+
+#[test]
+fn giving_up_sets_the_renew_deadline_of_client_go() {
+    let mut leader = system(Workload::Leader, "client-go");
+    leader.give_up = Some(Span::from_secs(14));
+    let scenario = leader.document().unwrap().scenario().unwrap();
+    let client = Client::of(&scenario, &scenario.worker[0]);
+    assert_eq!(client.duration("lock.renew_deadline"), Some(Span::from_secs(14)));
+    assert_eq!(client.gives_up_after(), Some(Span::from_secs(16)));
+}
+
+#[test]
+fn sqs_extends_a_message_for_twelve_hours_and_no_setting_changes_that() {
+    let text = r#"
+        duration = "14h"
+        lock = { kind = "message-queue", ttl = "10m" }
+        worker = [
+          { name = "A", client = "sqs-consumer", renew.automatic = true, wait.poll = "1m", program = [{ acquire = "m" }, { work = "13h" }, { release = "m" }] },
+          { name = "B", extends = "A", start = "1s" },
+        ]"#;
+    let second = run(text, &[]).facts.leases[1].granted.since(kernel::SimTime::ZERO);
+    let [least, most] = ["12h", "731m"].map(|text| text.parse::<Dur>().unwrap().0);
+    assert!((least..=most).contains(&second), "{second}");
+    let document = untitled(text, &[]);
+    assert!(document.remedy(&document.scenario().unwrap(), RemedyKind::RenewLonger, None).is_none());
+}

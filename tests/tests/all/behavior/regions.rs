@@ -1,0 +1,93 @@
+//! The regions of a DynamoDB global table.
+
+use document::model::Client;
+use document::remedies::RemedyKind;
+use fencepost_tests::documents::untitled;
+use kernel::SimTime;
+use scenario::facts::Ending;
+use scenario::{Run, simulate};
+
+use super::{faults, holders, run};
+
+const KINDS: [&str; 2] = ["dynamodb-item", "dynamodb-lock-client"];
+
+fn table(kind: &str) -> String {
+    format!(
+        r#"
+duration = "1m"
+lock = {{ kind = "{kind}", nodes = ["east", "west", "south"], ttl = "10s" }}
+network.link = [{{ from = "lock", to = "lock", delay = "800ms" }}, {{ from = "B", to = "east", delay = "40ms" }}]
+worker = [
+  {{ name = "A", start = "1s", program = [{{ acquire = "job" }}, {{ work = "5s" }}, {{ release = "job" }}] }},
+  {{ name = "B", extends = "A", start = "1.3s" }},
+]"#
+    )
+}
+
+fn granted_by(run: &Run) -> Vec<&str> {
+    run.facts.leases.iter().map(|lease| run.name(run.trace.get(lease.record).unwrap().process)).collect()
+}
+
+fn has_overlap(run: &Run) -> bool {
+    run.verdict.overlap.as_micros() > 0
+}
+
+#[test]
+fn each_worker_gets_the_lock_from_its_nearest_region_and_the_later_write_wins() {
+    for kind in KINDS {
+        let run = run(&table(kind), &[]);
+        assert_eq!(granted_by(&run), ["east", "west"], "{kind}");
+        let endings: Vec<_> = run.facts.leases.iter().map(|lease| lease.ended.unwrap().1).collect();
+        assert_eq!(endings, [Ending::Replaced, Ending::Released], "{kind}");
+        assert!(has_overlap(&run), "{kind}");
+    }
+}
+
+#[test]
+fn a_worker_that_comes_after_the_copy_waits_for_the_release() {
+    for kind in KINDS {
+        let run = run(&table(kind), &[("worker.B.start", "2s")]);
+        assert_eq!(holders(&run), [("A", 1), ("B", 7)], "{kind}");
+        assert!(!has_overlap(&run), "{kind}");
+    }
+}
+
+#[test]
+fn a_copy_that_was_lost_is_sent_again() {
+    for kind in KINDS {
+        for fault in [
+            "kind = 'partition', from = 'east', to = 'west', at = '0s', for = '2.5s'",
+            "kind = 'crash', on = 'west', at = '0s', for = '2.5s'",
+        ] {
+            let changes = [("worker.B.start", "4s"), ("fault", &faults(&[fault]))];
+            let run = run(&table(kind), &changes);
+            assert!(run.facts.leases.len() == 2 && !has_overlap(&run), "{kind}: {fault}");
+            assert!(run.facts.leases[0].ended.unwrap().0 > SimTime::ZERO + kernel::Span::from_secs(6));
+        }
+    }
+}
+
+#[test]
+fn one_region_is_the_remedy_and_only_a_table_with_one_assumes_it() {
+    for kind in KINDS {
+        let mut document = untitled(&table(kind), &[]);
+        let scenario = document.scenario().unwrap();
+        let omissions = |scenario: &document::model::Scenario| {
+            Client::of(scenario, &scenario.worker[0]).evidence().could_do_damage.len()
+        };
+        document.remedy(&scenario, RemedyKind::OneRegion, None).unwrap().apply(&mut document).unwrap();
+        let run = simulate(&document.scenario().unwrap());
+        assert_eq!((granted_by(&run), has_overlap(&run)), (vec!["east", "east"], false), "{kind}");
+
+        let single = untitled(&table(kind), &[("lock.nodes", "['east']")]).scenario().unwrap();
+        assert_eq!(omissions(&single), omissions(&scenario) + 1, "{kind}");
+    }
+}
+
+#[test]
+fn the_servers_of_another_kind_do_not_become_regions() {
+    for kind in KINDS {
+        let scenario = untitled(&table("etcd"), &[("lock.kind", kind)]).scenario().unwrap();
+        assert_eq!(scenario.lock.nodes(), ["east"]);
+    }
+}
