@@ -259,9 +259,10 @@ fn Questions(new: NewDialog) -> impl IntoView {
     let usual = move |read: fn(&Document, &Scenario) -> Option<String>| {
         Signal::derive(move || valid.get().and_then(|new| read(&new.document, &new.scenario)))
     };
-    let is = move |workload| form.read().system.workload == workload;
-    let job_title =
-        Signal::derive(move || if is(Workload::Leader) { "It writes every" } else { "The job takes" });
+    let when = move |holds: fn(&System) -> bool| Signal::derive(move || holds(&form.read().system));
+    let has_no_lease = when(|system| !system.lock.has_lease());
+    let is_leader = when(|system| system.workload == Workload::Leader);
+    let job_title = Signal::derive(move || if is_leader.get() { "It writes every" } else { "The job takes" });
     view! {
         <form on:submit=move |event| { event.prevent_default(); create(); }>
             <div class="questions">
@@ -272,22 +273,22 @@ fn Questions(new: NewDialog) -> impl IntoView {
                 <Question id="new-lock" title="Where is the lock?" form choices=locks
                     choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
                 <Text id="new-lease" title="Lease" form field=|form| &mut form.system.lease usual=usual(usual_lease)
-                    attr:hidden=move || !form.read().system.lock.has_lease() />
+                    attr:hidden=has_no_lease />
                 <Text id="new-give-up" title="It gives up after" form field=|form| &mut form.give_up usual=usual(usual_give_up)
-                    attr:hidden=move || !form.read().system.lock.has_lease() />
+                    attr:hidden=has_no_lease />
                 <Question id="new-renewals" title="After a failed renewal" form choices=renewals
                     choose=|system, value| system.stops_renewing_after_error = value == 1
-                    attr:hidden=move || !form.read().system.lock.has_lease() />
+                    attr:hidden=has_no_lease />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
                 <Text id="new-every" title="It starts every" form field=|form| &mut form.every
-                    usual=usual(|document, _| document.get(&Path::worker("A", WorkerKey::EVERY))) attr:hidden=move || !is(Workload::ScheduledJob) />
+                    usual=usual(|document, _| document.get(&Path::worker("A", WorkerKey::EVERY))) attr:hidden=when(|system| system.workload != Workload::ScheduledJob) />
                 <Text id="new-does" title="What does it do?" form field=|form| &mut form.system.does
-                    usual=usual(|_, _| Some("such as: emails sent".to_owned())) attr:hidden=move || is(Workload::ReadModifyWrite) />
+                    usual=usual(|_, _| Some("such as: emails sent".to_owned())) attr:hidden=when(|system| system.workload == Workload::ReadModifyWrite) />
                 <Text id="new-store-name" title="It writes to" form field=|form| &mut form.system.store_name
                     usual=usual(|document, _| document.get(&Path::store("0", StoreKey::NAME))) />
                 <Question id="new-store" title="What is that?" form choices=stores choose=|system, value| system.store = &STORES[value] />
                 <Question id="new-commit" title="The write is committed" form choices=commits
-                    choose=|system, value| system.commits_after_release = value == 1 attr:hidden=move || is(Workload::Leader) />
+                    choose=|system, value| system.commits_after_release = value == 1 attr:hidden=is_leader />
                 <Question id="new-incident" title="What goes wrong?" form choices=incidents choose=choose_incident />
                 <Question id="new-workers" title="Workers" form choices=workers choose=|system, value| system.workers = value />
             </div>

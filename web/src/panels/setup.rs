@@ -244,11 +244,12 @@ fn Servers() -> impl IntoView {
             "server"
         }
     };
+    let label = move |verb: &'static str| move || format!("{verb} a {}", noun());
     view! {
         <p class="field nodes" hidden=move || nodes.read().is_empty()>
             <span>{move || format!("{}s {}", noun(), nodes.read().join(", "))}</span>
-            <EditButton label="−" edit=move |document| document.remove_node(&nodes.get()) attr:aria-label=move || format!("Remove a {}", noun()) />
-            <EditButton label="+" edit=move |document| document.add_node(&nodes.get()).map(drop) attr:aria-label=move || format!("Add a {}", noun()) />
+            <EditButton label="−" edit=move |document| document.remove_node(&nodes.get()) attr:aria-label=label("Remove") />
+            <EditButton label="+" edit=move |document| document.add_node(&nodes.get()).map(drop) attr:aria-label=label("Add") />
         </p>
     }
 }
