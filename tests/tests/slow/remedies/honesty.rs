@@ -164,7 +164,8 @@ fn a_remedy_with_wait_outlasts_the_lag_and_the_request_outlasts_the_wait() {
 fn no_lease_is_offered_against_a_partition_without_an_end() {
     assert_eq!(kinds_for(Prevent, &listed(&ledger(&[("fault", CUT)]))), []);
     let fixes = listed(&ledger(&[("fault", CUT), ("worker.A.renew.give_up", "never")]));
-    assert_eq!(kinds_for(Protect, &fixes)[..3], [Kind::Versions, Kind::UniqueKey, Kind::Fence]);
+    // The version check can leave the job undone.
+    assert_eq!(kinds_for(Protect, &fixes)[..3], [Kind::UniqueKey, Kind::Fence, Kind::Versions]);
     let kinds = kinds_for(Prevent, &fixes);
     assert_eq!(kinds[..2], [Kind::StopOnLoss, Kind::CheckBeforeWrite]);
     assert!(!kinds.contains(&Kind::LongerLease), "{kinds:?}");

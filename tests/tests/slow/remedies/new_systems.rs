@@ -35,7 +35,7 @@ mod laws {
         let mut systems = Vec::new();
         for workload in Workload::ALL {
             for lock in
-                LockChoice::all().iter().filter(|lock| lock.fits(*workload) && lock.library().is_some())
+                LockChoice::all().iter().filter(|lock| lock.fits(*workload) && lock.preset().is_some())
             {
                 for incident in INCIDENTS {
                     let mut system = System::new(*workload);
@@ -45,7 +45,12 @@ mod laws {
             }
         }
         let (mut printed, mut wrong) = (0, Vec::new());
-        for system in sampling::choose(systems, sampling::sample(sweeps::count_of(8), 200)) {
+        // A small sample may have no remedy with a setting.
+        let mut long_job = System::new(Workload::ScheduledJob);
+        (long_job.lock, long_job.job) =
+            (LockChoice::named("shedlock").unwrap(), Some(kernel::Span::from_secs(90)));
+        let chosen = sampling::choose(systems, sampling::sample(sweeps::count_of(8), 200));
+        for system in chosen.into_iter().chain([long_job]) {
             let Ok(document) = system.document() else { continue };
             let is_unsafe = |document: Document| settled(&without_faults(document)).assessment.is_unsafe;
             for fix in listed(&document).fixes.iter().filter(|fix| !fix.snippets().is_empty()) {

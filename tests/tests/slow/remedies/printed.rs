@@ -95,8 +95,9 @@ fn entered(document: &Document, lines: &[&str], templates: &[(String, String, St
         .collect();
     for line in lines {
         let found = templates.iter().find_map(|(name, key, template)| {
-            let is_own =
-                values.iter().any(|known| known.0 == name && known.1 == key) || key == "worker.hold_at_least";
+            let is_unset =
+                key == "worker.hold_at_least" || (key == "lock.ttl" && scenario.lock.never_expires());
+            let is_own = is_unset || values.iter().any(|known| known.0 == name && known.1 == key);
             Some((name.as_str(), key.as_str(), read(line, template).filter(|_| is_own)?, true))
         });
         let new = found.unwrap_or_else(|| panic!("no setting of the product reads {line:?}"));

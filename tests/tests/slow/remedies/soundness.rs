@@ -73,9 +73,13 @@ mod laws {
 fn a_check_of_the_lease_is_no_protection_and_names_its_pause() {
     let document = untitled(JOB, &[PAUSE]);
     let found = listed(&document);
-    assert_eq!(kinds_for(Protect, &found), [Kind::Versions, Kind::UniqueKey, Kind::Fence, Kind::Fence]);
-    let fences: Vec<_> =
-        found.with_purpose(Protect).skip(2).map(|fix| kinds(fix).contains(&Kind::Etcd)).collect();
+    // The version check can leave the job undone.
+    assert_eq!(kinds_for(Protect, &found), [Kind::UniqueKey, Kind::Fence, Kind::Versions, Kind::Fence]);
+    let fences: Vec<_> = found
+        .with_purpose(Protect)
+        .filter(|fix| kinds(fix)[0] == Kind::Fence)
+        .map(|fix| kinds(fix).contains(&Kind::Etcd))
+        .collect();
     assert_eq!(fences, [true, false], "a restart sets the counter back");
     assert_eq!(found.recommended(Protect).count(), 3);
     let check = found.with_purpose(Prevent).find(|fix| kinds(fix) == [Kind::CheckBeforeWrite]).unwrap();

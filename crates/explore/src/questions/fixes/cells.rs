@@ -276,9 +276,16 @@ impl Cells {
         }
         let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
         let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
+        let undone = self.undone(all);
         // A cell has only one run. That can hide that the fix needs every server, or the pause that decides its purpose.
-        let is_kept = |run: &FailedRun| run.origin == Origin::New || run.pauses_worker();
-        let kept: Vec<_> = fix.still_breaks.drain(..).filter(is_kept).chain(self.undone(all)).collect();
+        let is_kept = |run: &FailedRun| {
+            run.origin == Origin::New || run.pauses_worker() || Some(run) == undone.as_ref()
+        };
+        let mut kept: Vec<_> = fix.still_breaks.drain(..).filter(is_kept).collect();
+        // A check that leaves the job undone follows those that do not.
+        let is_check =
+            fix.remedies.iter().any(|remedy| remedy.kind.role() == document::remedies::Role::Protection);
+        kept.extend(undone.filter(|_| is_check));
         // Samples of the varied values can be few. They make a claim only if the sweep of those faults agrees.
         if self.get(FixColumn::OwnFault).is_none_or(|swept| swept.result != CellResult::Holds) {
             fix.claims.retain(|claim| !matches!(claim.basis, Basis::Sampled(_)));

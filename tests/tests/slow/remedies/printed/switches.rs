@@ -22,6 +22,7 @@ const EFFECTS: &[(&str, Keys)] = &[
     ("--feature-gates=ControllerManagerReleaseLeaderElectionLockOnExit=true", RELEASE_ON_CANCEL),
     ("new KeepAliveLockProvider(provider, executor)", RENEWS),
     (".withCreateHeartbeatBackgroundThread(true)", RENEWS),
+    ("UseSlidingInvisibilityTimeout = true,", RENEWS),
     (
         "lock.lock(30000, TimeUnit.MILLISECONDS);",
         &[("worker.A.renew.automatic", "false"), ("lock.ttl", "30s")],
@@ -58,6 +59,7 @@ const EFFECTS: &[(&str, Keys)] = &[
     ("transaction.partition.verification.enable=true", &[("store.data.verify_transactions", "true")]),
     ("Identity", OWN_NAME),
     ("withOwnerName", OWN_NAME),
+    ("org.quartz.scheduler.instanceId = AUTO", OWN_NAME),
     ("NTP on each host", &[("host.B.wall_offset", "0s")]),
     ("-lock-timeout", &[("worker.A.wait", r#"{ poll = "1s" }"#)]),
     (
@@ -70,6 +72,7 @@ const EFFECTS: &[(&str, Keys)] = &[
 const MISTAKES: &[(&str, Keys)] = &[
     ("client-go", SAME_NAME),
     ("amazon-lock-client", SAME_NAME),
+    ("quartz", SAME_NAME),
     ("amazon-lock-client", &[("worker.A.renew.automatic", "false")]),
     ("redisson4", &[("worker.A.program", r#"[{ acquire = "lock" }]"#)]),
     (
