@@ -124,7 +124,8 @@ impl TypedValueParser for Locks {
         arg: Option<&Arg>,
         value: &OsStr,
     ) -> Result<Self::Value, clap::Error> {
-        let named = |name: String| LockChoice::named(&name).ok_or_else(|| lock_hint(&name));
+        let named =
+            |name: String| LockChoice::named(&name.to_ascii_lowercase()).ok_or_else(|| lock_hint(&name));
         StringValueParser::new().try_map(named).parse_ref(command, arg, value)
     }
 

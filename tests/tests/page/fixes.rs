@@ -136,6 +136,8 @@ fn two_faults_are_tried_without_an_edit_and_name_a_line_of_the_program() {
         assert!(said.contains("Pause ") && said.contains("(line "), "{said}");
         page.screenshot("look-two-faults").await;
         page.click("#cell-back").await;
+        // The only edit is that of the link.
+        page.click("#undo").await;
         page.cannot_undo().await;
     });
 }

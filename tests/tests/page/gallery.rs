@@ -170,7 +170,7 @@ async fn words_leave_those_stories_that_have_them(page: &Page) {
 async fn a_product_starts_a_new_scenario_with_the_users_job(page: &Page) {
     open(page).await;
     page.keys("#gallery-filter", "ShedLock").await;
-    assert_eq!(page.texts("#gallery-products b").await, ["PostgreSQL: ShedLock"]);
+    assert_eq!(page.texts("#gallery-products b").await, ["PostgreSQL: ShedLock", "MongoDB: ShedLock"]);
     page.click("#gallery-products button").await;
     page.fill("#new-job", "soon").await;
     page.element("#new-create[aria-disabled='true']").await;

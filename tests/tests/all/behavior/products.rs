@@ -1,7 +1,7 @@
 //! Presets that are only a file, and the models that stand for other products.
 
-use document::model::{Client, Library, Scenario};
-use document::new_document::{LockChoice, System, Workload};
+use document::model::{Client, GiveUp, Library, Scenario};
+use document::new_document::{LockChoice, STORES, System, Workload};
 use document::product::{Preset, StandIn};
 use document::remedies::RemedyKind;
 use document::{Document, Dur};
@@ -146,6 +146,30 @@ fn giving_up_sets_the_renew_deadline_of_client_go() {
     let client = Client::of(&scenario, &scenario.worker[0]);
     assert_eq!(client.duration("lock.renew_deadline"), Some(Span::from_secs(14)));
     assert_eq!(client.gives_up_after(), Some(Span::from_secs(16)));
+}
+
+#[test]
+fn patroni_on_kubernetes_gives_up_by_its_own_settings() {
+    let mut leader = system(Workload::Leader, "patroni:kubernetes");
+    leader.give_up = Some(Span::from_secs(5));
+    let scenario = leader.document().unwrap().scenario().unwrap();
+    assert_eq!(Client::of(&scenario, &scenario.worker[0]).give_up, GiveUp::After(Dur(Span::from_secs(5))));
+}
+
+#[test]
+fn a_new_document_has_only_what_the_real_server_offers() {
+    let with_lease = |lock: &str, lease: &str| {
+        let mut job = system(Workload::Job, lock);
+        lease.clone_into(&mut job.lease);
+        job.document().is_ok()
+    };
+    assert_eq!(
+        ["10s", "30s", "24h", "never"].map(|lease| with_lease("azure-blob-lease", lease)),
+        [false, true, false, true]
+    );
+    assert!(with_lease("sidekiq-unique-jobs", "5s"));
+    let has_table = |lock| system(Workload::Job, lock).can_have_store(STORES.last().unwrap());
+    assert_eq!(["postgres-row", "nats-kv"].map(has_table), [true, false]);
 }
 
 #[test]

@@ -91,3 +91,21 @@ fn the_servers_of_another_kind_do_not_become_regions() {
         assert_eq!(scenario.lock.nodes(), ["east"]);
     }
 }
+
+#[test]
+fn regions_stay_with_the_other_kind_of_dynamodb() {
+    let scenario = untitled(&table(KINDS[0]), &[("lock.kind", KINDS[1])]).scenario().unwrap();
+    assert_eq!(scenario.lock.nodes().len(), 3);
+}
+
+#[test]
+fn a_run_with_a_fault_of_another_region_is_explained() {
+    for fault in [
+        "kind = 'partition', from = 'east', to = 'west', at = '0s'",
+        "kind = 'restore', on = ['east', 'west'], at = '2s', backup_at = '0.5s', for = '100ms'",
+        "kind = 'pause', on = 'A', at = { after = 'west grants' }, for = '3s'",
+    ] {
+        let run = fencepost_tests::played("global-table", None, &[("fault", &faults(&[fault]))]).explained();
+        assert!(run.assessment.is_unsafe && !run.focus.steps.is_empty(), "{fault}");
+    }
+}

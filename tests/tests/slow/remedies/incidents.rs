@@ -52,8 +52,8 @@ fn agree(path: &str, before: &str, real: &str, offered: &str) -> bool {
         _ if real == offered => true,
         // Any other name separates two workers.
         ("identity", _) => true,
-        // Both turn checkpoints on.
-        ("checkpoint", _) => before == "None,",
+        // Both turn the setting on.
+        ("checkpoint" | "hold_at_least", _) => before == "None,",
         ("kind", _) => {
             both_among(&["etcd", "zookeeper", "consul", "hazelcast"])
                 || both_among(&["VersionedRow,", "S3Manifest,"])

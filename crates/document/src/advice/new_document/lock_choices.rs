@@ -153,6 +153,10 @@ impl LockChoice {
         !never_expires && KINDS.iter().any(|kind| kind.name == self.kind && kind.ttl_min.0 > Span::ZERO)
     }
 
+    pub(super) fn own_server(&self) -> Option<&'static str> {
+        self.client?.server()
+    }
+
     /// Returns true if each worker is part of a Raft server, and works while that server leads.
     pub(super) fn is_leadership(&self) -> bool {
         self.kind == RAFT

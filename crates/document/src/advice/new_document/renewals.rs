@@ -4,7 +4,7 @@ use kernel::Span;
 
 use crate::base::{LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
-use crate::model::{Client, Lock};
+use crate::model::Client;
 use crate::product::Role;
 use crate::syntax::value::Value;
 use crate::text::length;
@@ -34,7 +34,8 @@ pub(super) fn give_up_after(after: Span, document: &mut Document) -> Result<(), 
         ));
     }
     let every = Dur(client.every.min(after.scaled(1, ATTEMPTS))).to_string();
-    if matches!(scenario.lock, Lock::Kubernetes(_)) {
+    let deadline = client.settings().into_iter().find(|known| known.setting.role == Some(Role::Deadline));
+    if deadline.is_some_and(|known| known.setting.key == &*Path::lock(LockKey::RENEW_DEADLINE)) {
         document.set(&Path::lock(LockKey::RENEW_DEADLINE), &Dur(after).to_string())?;
         document.set(&Path::lock(LockKey::RETRY), &every)?;
         return Ok(());
@@ -42,8 +43,8 @@ pub(super) fn give_up_after(after: Span, document: &mut Document) -> Result<(), 
     document.set(&Path::worker("A", WorkerKey::RENEW_EVERY), &every)?;
     document
         .set(&Path::worker("A", WorkerKey::RENEW_GIVE_UP), &format!("{{ after = \"{}\" }}", Dur(after)))?;
-    let has_setting = client.settings().iter().any(|known| known.setting.role == Some(Role::Deadline));
-    if let Some(preset) = client.preset().filter(|_| !has_setting) {
+
+    if let Some(preset) = client.preset().filter(|_| deadline.is_none()) {
         let about = format!(
             "No setting of {} gives up the lock after {}, so this needs code of your own.",
             preset.product().title,

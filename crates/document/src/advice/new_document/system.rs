@@ -160,7 +160,7 @@ impl System {
                      `message-queue`"
                 )
             } else {
-                format!("`{name}` is a queue, so its workload must be a queue consumer")
+                format!("`{name}` is a queue, so its workload must be `queue-consumer`")
             });
         }
         if !self.can_have_incident(self.incident) {
@@ -200,11 +200,21 @@ impl System {
             self.with_worker(SCALE, store_keys, "program = [{ acquire = \"job\" }]\n")?.scenario()
         };
         let store_keys = if self.store.part.needs_database {
+            if let Some(server) = self.lock.own_server().filter(|_| self.lock.kind != "postgres-advisory") {
+                return Err(Problem::of_path(
+                    "",
+                    format!("{server} cannot check the lock in a write to a table"),
+                    None,
+                )
+                .into());
+            }
+
             self.store.part.keys_in_database(&settings_with(STORES[0].part.keys)?.lock)?
         } else {
             self.store.part.keys
         };
         let settings = settings_with(store_keys)?;
+        check_lease(&settings)?;
         let times = self.times(&settings);
         let mut rest = self.workers(&settings, &times);
         let fault = IncidentFault {
@@ -297,6 +307,9 @@ impl System {
         let title = Value::String(format!("{} ({title})", self.workload.text().title));
         let mut out = format!("version = 1\ntitle = {title}\nduration = \"{}\"\n", Dur(duration));
         let _ = writeln!(out, "\n[lock]\n{keys}");
+        if let Some(server) = self.lock.own_server() {
+            let _ = writeln!(out, "# This kind of lock stands for the real server ({server}).");
+        }
         if kind == "redis-replicated" {
             out.push_str("lag = \"100ms\"\n");
         }
@@ -483,6 +496,17 @@ impl System {
         steps.push(step("release", lock));
         steps
     }
+}
+
+/// Checks the lease against the limits of a server for which the kind of lock only stands.
+fn check_lease(settings: &Scenario) -> Result<(), Problem> {
+    let client = Client::of(settings, &settings.worker[0]);
+    let (Some(preset), Some(server)) = (client.preset(), settings.own_server()) else { return Ok(()) };
+    let (Some(least), Some(most)) = (preset.ttl_min(), preset.ttl_max()) else { return Ok(()) };
+    if client.ttl == Span::ZERO || (least..=most).contains(&client.ttl) {
+        return Ok(());
+    }
+    Err(Problem::of_path("", format!("{server} grants leases of {} to {}", Dur(least), Dur(most)), None))
 }
 
 /// Rounds down to whole seconds, or to tenths below one second.

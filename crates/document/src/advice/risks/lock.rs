@@ -6,8 +6,8 @@ use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
-    AdvisoryScope, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, Fault, FaultKind, Lock,
-    Persistence, Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario,
+    AdvisoryScope, At, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, Fault, FaultKind,
+    Lock, Persistence, Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario,
     Takeover, Timestamps, ZookeeperToken,
 };
 use crate::product::FixedBehavior;
@@ -26,6 +26,15 @@ fn grant_whole_session(lock: &mut Lock) {
     if let Lock::Zookeeper(servers) = lock {
         servers.tick = Dur(servers.ttl.0.scaled(1, 20));
     }
+}
+
+/// Returns false only if a fault certainly does not refer to a server. A restore and an anchor can name any.
+fn may_name(fault: &Fault, server: &str) -> bool {
+    let FaultDetails { on, from, to, .. } = FaultDetails::of(fault);
+    let has_time = matches!(fault.at(), At::Instant(_));
+    !has_time
+        || fault.kind() == FaultKind::Restore
+        || [on, from, to].iter().any(|names| names.contains(server))
 }
 
 fn keep_first_region(lock: &mut Lock) {
@@ -75,11 +84,16 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         .cause(Sign::Deleted, "releases do not check the owner")
         .warning(Rule::UncheckedRelease, deletes_next));
 
-    // The runs without this setting have only the first region, so no fault may name another one.
-    let names_other_region = |fault: &Fault| lock.nodes()[1..].contains(&FaultDetails::of(fault).on);
-    if lock.has_regions() && !scenario.fault.iter().any(names_other_region) {
-        all.push_mut(Risk::new("nodes", keep_first_region))
-            .cause(Sign::Always, "each region grants the lock by itself");
+    if lock.has_regions() {
+        let risk = all.push_mut(Risk::new("nodes", keep_first_region)).warning(
+            Rule::NoQuorum,
+            "Each region grants the lock by itself. Two workers can hold it at once, unless all use the same region.",
+        );
+        // The runs without this setting have only the first region.
+        let needs_other_region = |fault| lock.nodes()[1..].iter().any(|region| may_name(fault, region));
+        if !scenario.fault.iter().any(needs_other_region) {
+            risk.cause(Sign::Always, "each region grants the lock by itself");
+        }
     }
 
     // Grants that the service can lose
