@@ -47,6 +47,7 @@ pub use self::base::limits;
 pub use self::base::nearest::{hint, nearest};
 pub use self::base::path::*;
 pub use self::base::problem::{Problem, Problems};
+pub use self::check::hints::StandIn;
 pub use self::document::Document;
 pub use self::edit::changes::{Change, ValueChange};
 #[cfg(feature = "schema")]

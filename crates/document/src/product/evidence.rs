@@ -6,7 +6,7 @@ use super::{FixedBehavior, Product, includes};
 use crate::base::text::capitalised;
 use crate::model::{
     AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
-    requires_tokens,
+    StoreKind, requires_tokens,
 };
 
 /// Real runs with which the tests compare the model.
@@ -222,7 +222,7 @@ impl Client<'_> {
                 _ => false,
             },
             "regions" => self.lock.has_regions(),
-            "stream" => store.iter().any(|store| store.kind == crate::model::StoreKind::Stream),
+            "stream" => store.iter().any(|store| store.kind == StoreKind::Stream),
             _ => false,
         }
     }

@@ -40,7 +40,6 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-pub use crate::check::hints::StandIn;
 use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]

@@ -2,9 +2,9 @@
 
 use document::model::{Client, GiveUp, Library, Scenario};
 use document::new_document::{LockChoice, STORES, System, Workload};
-use document::product::{Preset, StandIn};
+use document::product::Preset;
 use document::remedies::RemedyKind;
-use document::{Document, Dur};
+use document::{Document, Dur, StandIn};
 use fencepost_tests::documents::untitled;
 use kernel::Span;
 use scenario::{Run, simulate};

@@ -6,8 +6,9 @@ use kernel::Span;
 
 use super::{Answer, LOCKS, LockPart, Purpose, Workload};
 use crate::base::nearest;
+use crate::check::hints::StandIn;
 use crate::model::{KINDS, Library};
-use crate::product::{Preset, StandIn};
+use crate::product::Preset;
 use crate::syntax::value::Table;
 
 /// Kinds of lock that people write themselves, without renewals.

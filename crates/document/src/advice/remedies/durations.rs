@@ -8,6 +8,7 @@ use crate::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
 };
+use crate::values::duration::Dur;
 
 const SECOND: Span = Span::from_secs(1);
 const MINUTE: Span = Span::from_secs(60);
@@ -156,8 +157,7 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         (Kind::LimitRenewals, _) if work < most => {
             let is_endless = |client: &Client<'_>| {
                 // A limit of the service, such as the 12 h of SQS, leaves room for one of the user's.
-                let is_distant =
-                    |limit: crate::Dur| limit.0 > most && !client.can_set("worker.renew.max_duration");
+                let is_distant = |limit: Dur| limit.0 > most && !client.can_set("worker.renew.max_duration");
                 client.renews && client.ttl > Span::ZERO && client.renew.max_duration.is_none_or(is_distant)
             };
             let (_, every) = edits.extremes(&|client| is_endless(client).then_some(client.every))?;

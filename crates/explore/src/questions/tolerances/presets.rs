@@ -2,8 +2,8 @@
 
 use document::model::{Client, KINDS, Lock};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
-use document::product::{Preset, StandIn};
-use document::{Document, Path, Problem, Problems, WorkerKey, hint};
+use document::product::Preset;
+use document::{Document, Path, Problem, Problems, StandIn, WorkerKey, hint};
 
 use super::edits::add;
 
