@@ -6,7 +6,7 @@ use super::Checker;
 use super::processes::ROLES;
 use crate::base::limits::NTH_MAX;
 use crate::base::{Location, hint};
-use crate::model::{After, At, ClaimMethod, Fault, Lock, Names, Store, StoreKind};
+use crate::model::{After, At, ClaimMethod, Fault, Lock, Names, PLAIN_KINDS, Store, StoreKind};
 use crate::values::anchor::{self, ProcessKind};
 
 /// Kind of target.
@@ -149,7 +149,11 @@ impl Checker<'_> {
                 self.delay(location.key("extra"), Some(fault.extra));
             }
             Fault::ForceUnlock(fault) => {
-                self.needs_plain_lock(location.key("kind"), "has no lock that an operator can delete");
+                self.needs_kind(
+                    location.key("kind"),
+                    &PLAIN_KINDS,
+                    "has no lock that an operator can delete",
+                );
                 if let Some(worker) = &fault.on {
                     self.expect_process(on, worker, ProcessKind::Worker);
                 }

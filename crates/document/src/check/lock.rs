@@ -5,7 +5,7 @@ use kernel::Span;
 use super::Checker;
 use crate::base::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
 use crate::base::{Location, hint, list};
-use crate::model::{Etcd, Lock, PLAIN_KINDS};
+use crate::model::{Etcd, KINDS_WITHOUT_EXPIRY, Lock};
 use crate::values::anchor::ProcessKind;
 use crate::values::duration::Dur;
 
@@ -20,8 +20,7 @@ impl Checker<'_> {
         self.servers(&location);
         if !raw.lock.never_expires() {
             self.lease_range(location.key("ttl"), raw.lock.ttl());
-        } else if !matches!(raw.lock, Lock::RedisReplicated(_))
-            && !self.needs_plain_lock(location.key("ttl"), "has no locks without expiry")
+        } else if !self.needs_kind(location.key("ttl"), &KINDS_WITHOUT_EXPIRY, "has no locks without expiry")
         {
             return;
         }
@@ -29,14 +28,15 @@ impl Checker<'_> {
         self.service(&location);
     }
 
-    /// Reports a key that needs a plain key or row as the lock. Returns true if the lock is one.
-    pub(super) fn needs_plain_lock(&mut self, location: Location, lacks: &str) -> bool {
-        let lock = &self.raw.lock;
-        if !lock.is_plain() {
-            let hint = format!("this works with {}", list(&PLAIN_KINDS, "and"));
-            self.report_with_hint(location, format!("{} {lacks}", lock.kind().name), Some(hint));
+    /// Reports a key that works only with these kinds of lock service. Returns true if the lock is one of them.
+    pub(super) fn needs_kind(&mut self, location: Location, kinds: &[&str], lacks: &str) -> bool {
+        let kind = self.raw.lock.kind().name;
+        if kinds.contains(&kind) {
+            return true;
         }
-        lock.is_plain()
+        let hint = format!("this works with {}", list(kinds, "and"));
+        self.report_with_hint(location, format!("{kind} {lacks}"), Some(hint));
+        false
     }
 
     pub(super) fn servers(&mut self, location: &Location) {

@@ -4,7 +4,7 @@ use kernel::Span;
 
 use super::Checker;
 use crate::base::Location;
-use crate::model::{Step, Worker, visit};
+use crate::model::{PLAIN_KINDS, Step, Worker, visit};
 use crate::values::duration::Dur;
 
 /// Shortest interval of a schedule.
@@ -33,7 +33,11 @@ impl Checker<'_> {
             }
         }
         if let Some(least) = raw.hold_at_least.filter(|least| least.0 > Span::ZERO)
-            && self.needs_plain_lock(location.key("hold_at_least"), "cannot keep a lock after its release")
+            && self.needs_kind(
+                location.key("hold_at_least"),
+                &PLAIN_KINDS,
+                "cannot keep a lock after its release",
+            )
         {
             if self.raw.lock.never_expires() {
                 self.report(location.key("hold_at_least"), "a lock without expiry cannot end by itself");

@@ -211,9 +211,10 @@ impl Checker<'_> {
             let message = format!("{kind} does not store the name of a holder");
             self.report(location.key("identity"), message);
         }
-        if worker.release_checks_owner == Some(false) && !matches!(lock, Lock::Zookeeper(_)) {
-            self.needs_plain_lock(
+        if worker.release_checks_owner == Some(false) {
+            self.needs_kind(
                 location.key("release_checks_owner"),
+                &[&PLAIN_KINDS[..], &["zookeeper"]].concat(),
                 "has no release without a check of the owner",
             );
         }

@@ -5,7 +5,7 @@ mod texts;
 use serde_json::{Map, Value, json};
 
 use crate::base::limits::*;
-use crate::model::{PLAIN_KINDS, Scenario};
+use crate::model::{KINDS_WITHOUT_EXPIRY, Scenario};
 
 /// Returns the JSON Schema of a scenario document (draft 2020-12). It is generated from the
 /// [model](super::model) and the [limits](super::limits). A schema cannot express every rule, for
@@ -50,7 +50,7 @@ fn allow_short_renew(schema: &mut Value) {
 fn allow_never(schema: &mut Value) {
     for form in schema["$defs"]["Lock"]["oneOf"].as_array_mut().into_iter().flatten() {
         let properties = &mut form["properties"];
-        if PLAIN_KINDS.iter().chain(&["redis-replicated"]).any(|kind| properties["kind"]["const"] == *kind)
+        if KINDS_WITHOUT_EXPIRY.iter().any(|kind| properties["kind"]["const"] == *kind)
             && let Value::Object(ttl) = &mut properties["ttl"]
             && let Some(duration) = ttl.shift_remove("$ref")
         {

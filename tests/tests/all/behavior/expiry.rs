@@ -65,6 +65,21 @@ fn redis_py_without_a_timeout_is_given_one() {
 }
 
 #[test]
+fn the_error_names_exactly_the_kinds_that_can_be_without_expiry() {
+    let read = |kind: &str| {
+        let worker = r#"worker = [{ name = "A", program = [{ acquire = "job" }] }]"#;
+        let text =
+            format!("version = 1\nduration = '1s'\nlock = {{ kind = '{kind}', ttl = 'never' }}\n{worker}");
+        document::Document::parse(&text).and_then(|file| file.scenario())
+    };
+    let refusal = read("etcd").unwrap_err().to_string();
+    let named: Vec<&str> = refusal.split_once("works with").unwrap().1.split([' ', ',', '\n', '`']).collect();
+    for kind in document::model::KINDS {
+        assert_eq!(named.contains(&kind.name), read(kind.name).is_ok(), "{}", kind.name);
+    }
+}
+
+#[test]
 fn only_plain_locks_can_be_without_expiry() {
     let text = "duration = \"1s\"\nlock = { kind = \"etcd\", ttl = \"never\" }";
     assert!(error(text, &[]).contains("etcd has no locks without expiry"));

@@ -135,8 +135,11 @@ lock_services! { $
     None(NoLock) = claims::NONE,
 }
 
-/// Kinds whose lock is a plain key or row. It can be without expiry, and others can shorten or delete it.
+/// Kinds whose lock is a plain key or row. Others can shorten or delete it.
 pub(crate) const PLAIN_KINDS: [&str; 4] = ["redis", "postgres-row", "dynamodb-item", "lab"];
+/// Kinds whose `ttl` can be "never".
+pub(crate) const KINDS_WITHOUT_EXPIRY: [&str; 5] =
+    ["redis", "redis-replicated", "postgres-row", "dynamodb-item", "lab"];
 
 /// Section of a document that configures one kind of lock service.
 pub(crate) trait LockSection {
