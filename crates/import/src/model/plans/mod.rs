@@ -299,11 +299,13 @@ impl Planner<'_> {
         if incident.outage().next().is_some() {
             return self.outage(renewed, taken - SECOND);
         }
+        // An outage delays the takeover, and only a log of the candidate's wait rules that out.
+        let from = if waited.is_some() { begins.from } else { self.held() };
         let why = "No line shows why the holder's term ended. A pause, a partition or an orderly stop is also possible.";
         let fault = vec![
             Key::text("kind", "crash").assumed(why),
             Key::text("on", self.name()),
-            Bounded { to: Some(gone_by), ..begins }.key(
+            Bounded { from, to: Some(gone_by), ..begins }.key(
                 "at",
                 clock,
                 "A crash comes one lease before the takeover. An orderly stop can be later.",

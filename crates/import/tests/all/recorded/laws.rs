@@ -77,6 +77,23 @@ fn logs_are_cut() {
 }
 
 #[test]
+fn a_takeover_without_the_lines_of_its_wait_does_not_date_the_fault() {
+    let real = runs().find(|real| real.name == "scheduler-blackhole-30s-phase1.0").unwrap();
+    let acquisition = |(name, text): (&'static str, String)| {
+        (
+            name,
+            text.split_inclusive('\n')
+                .filter(|line| line.contains("successfully acquired"))
+                .take(1)
+                .collect(),
+        )
+    };
+    let import = import(&whole(&real).into_iter().map(acquisition).collect()).unwrap();
+    let (checked, wrong) = wrong_ranges(&import, &real);
+    assert_eq!((checked.len(), wrong), (1, Vec::new()));
+}
+
+#[test]
 fn a_party_is_dropped() {
     for_damaged(2, |real, rng| {
         let mut logs = whole(real);
