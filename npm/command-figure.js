@@ -13,6 +13,7 @@ const FLAGS = /** @type {const} */ ({
   set: { type: "string", multiple: true },
   seed: { type: "string" },
   frames: { type: "string" },
+  logs: { type: "boolean" },
   svg: { type: "boolean" },
   files: { type: "string" },
   "files-url": { type: "string" },
@@ -29,13 +30,14 @@ const usage = (names) => `Print a pre-rendered figure with one control
 Usage: fencepost figure [OPTIONS] <NAME|FILE|->
 
 Options of the figure, each with a value (see docs/commands/figure.md), such as --control fault.gc.for=1s..18s:
-  ${names.map((name) => `--${name}`).join(", ")}
+  ${names.filter((name) => !(name in FLAGS)).map((name) => `--${name}`).join(", ")}
 
 Other options:
       --variant <NAME>    Variant of the scenario to run
       --set <PATH=VALUE>  Change a value of the scenario; can be repeated
       --seed <N>          Seed of the random number generator
       --frames <N>        Least number of positions of a range
+      --logs              Add the servers' logs below the timeline
       --svg               Print only the first frame, as an SVG file
       --files <DIR>       Write the style sheet and the script into this folder and refer to them
       --files-url <URL>   Address of that folder, as the page sees it [default: DIR]

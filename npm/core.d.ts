@@ -55,6 +55,8 @@ export interface FigureOptions {
   listing?: string;
   /** Number of the verdict that the sentence reports: `'longest_takeover'`. */
   number?: string;
+  /** Adds the servers' logs below the timeline. */
+  logs?: boolean;
   /** Address of a Fencepost page or of `frame.html`. Adds the link "Explore". */
   app?: string;
   /** Least number of positions of a range. Default: 40. */

@@ -60,7 +60,7 @@ export interface FencePostAttributes {
   "add-faults"?: boolean | "" | "true" | "false";
   /** Adds "Now", the picture of the system at the playhead. */
   now?: boolean | "" | "true" | "false";
-  /** Shows the servers' logs beside the timeline, while a step is about one. */
+  /** Shows the servers' logs beside the timeline, while a step is about one. With `control`: always, below it. */
   logs?: boolean | "" | "true" | "false";
   /** Adds the lock's settings and their tolerances. The value can be a goal: "outage:30s,takeover:90s". */
   tune?: boolean | string;

@@ -7,7 +7,7 @@
 /** Parts of a link that are also attributes. */
 const LINK_PARTS = ["story", "variant", "at", "fault"];
 /** Attributes of a figure with one control. */
-export const CONTROL_OPTIONS = ["control", "value", "label", "caption", "lanes", "view", "listing", "number"];
+export const CONTROL_OPTIONS = ["control", "value", "label", "caption", "lanes", "view", "listing", "number", "logs"];
 /** Elements inside <fence-post> that can contain the document as text. */
 const TEXT = "script[type='application/toml'], pre";
 
@@ -104,7 +104,7 @@ const BASE_STYLE = `
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     ...LINK_PARTS, ...CONTROL_OPTIONS, "link", "document", "theme", "height", "hide-after", "now", "tune",
-    "add-faults", "logs", "src",
+    "add-faults", "src",
   ];
 
   #figure;
@@ -182,7 +182,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     else if (name === "height") this.#showContent();
     else if (name === "hide-after") this.#hide();
     else if (name === "now") this.#showNow();
-    else if (name === "logs") this.#showLogs();
+    else if (name === "logs" && !this.#hasControl()) this.#showLogs();
     else if (name === "tune") this.#showTune();
     else if (name === "add-faults") this.#showPalette();
     else this.#update();

@@ -75,7 +75,7 @@ new ResizeObserver(() => send("height", { height: Math.ceil(figure.getBoundingCl
 
 const options = new URLSearchParams(location.search);
 setTheme(options.get("theme"));
-for (const name of ["app", DEPRECATED.app, "add-faults", "hide-after", "logs", "now", "tune", ...CONTROL_OPTIONS]) {
+for (const name of ["app", DEPRECATED.app, "add-faults", "hide-after", "now", "tune", ...CONTROL_OPTIONS]) {
   if (options.has(name)) figure.setAttribute(name, options.get(name));
 }
 openHash();

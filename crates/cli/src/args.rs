@@ -166,6 +166,9 @@ pub(crate) struct FigureArgs {
     /// Number of the verdict that the sentence reports, for example `longest_takeover`
     #[arg(long, value_name = "NAME")]
     pub(crate) number: Option<String>,
+    /// Add the servers' logs below the timeline
+    #[arg(long)]
+    pub(crate) logs: bool,
     /// Address of a Fencepost page or of a frame.html; adds the link "Explore"
     #[arg(long, value_name = "URL")]
     pub(crate) app: Option<String>,

@@ -23,6 +23,7 @@ pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
     options.view.clone_from(&args.view);
     options.listing.clone_from(&args.listing);
     options.number.clone_from(&args.number);
+    options.logs = Some(args.logs.to_string());
     options.app.clone_from(&args.app);
     let files = match (&args.files_url, &args.files) {
         (Some(address), _) => Files::At(address.clone()),

@@ -5,14 +5,13 @@ use scenario::link::Link;
 use crate::{Drawing, Drawn, Figure, Files, Options};
 
 /// Options of a block besides those of [`Options`].
-const OTHER_OPTIONS: [&str; 13] = [
+const OTHER_OPTIONS: [&str; 12] = [
     "variant",
     "at",
     "fault",
     "add-faults",
     "hide-after",
     "now",
-    "logs",
     "tune",
     "theme",
     "height",

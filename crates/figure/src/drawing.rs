@@ -121,7 +121,8 @@ impl Drawing {
         if self.has_gaps {
             warnings.push(GAPS.to_owned());
         }
-        if self.frames.len() > 1 && !self.has_other_result {
+        // The logs can differ between runs with the same summary.
+        if self.frames.len() > 1 && !self.has_other_result && !self.figure.has_logs {
             warnings.push(format!(
                 "the control never changes the result: all {} positions say \"{}\"; choose other values, or a \
                  `number` for the sentence",

@@ -4,7 +4,9 @@ use document::{Document, DurRange, hint};
 use kernel::{ProcessId, SimTime};
 use scenario::link::Link;
 use scenario::{Group, Run, Tone, VerdictNumber};
-use timeline::svg::{CompactTexts, Theme, compact, compact_layout, compact_svg_with, with_link};
+use timeline::svg::{
+    CompactTexts, Theme, compact, compact_layout, compact_logs, compact_svg_with, with_link,
+};
 use timeline::{Frame, View};
 
 use crate::control::{Control, Value, Values};
@@ -32,8 +34,10 @@ pub struct Figure {
     pub(crate) options: Options,
     pub(crate) start: Value,
     frame: Frame,
-    /// Height of both pictures.
+    /// Height of both pictures, and of the timeline at their top.
     pub(crate) height: f64,
+    timeline_height: f64,
+    pub(crate) has_logs: bool,
     /// True if the picture has so few lanes that it is scaled down to [`HEIGHT_MAX`].
     pub(crate) is_small: bool,
     /// The longest summary of the sampled runs.
@@ -107,11 +111,17 @@ impl Figure {
         let lay_out =
             |height| runs.iter().map(|run| compact_layout(run, &frame, WIDTHS[0], height)).collect();
         let mut layouts: Vec<_> = lay_out(None);
-        let is_small = layouts.iter().all(|layout| layout.lanes.len() <= 3);
+        let has_logs = options.has_logs().map_err(of("logs"))?;
+        let is_small = !has_logs && layouts.iter().all(|layout| layout.lanes.len() <= 3);
         if is_small && layouts.iter().any(|layout| layout.height > HEIGHT_MAX) {
             layouts = lay_out(Some(HEIGHT_MAX));
         }
-        let height = layouts.iter().map(|layout| layout.height).fold(0.0, f64::max).ceil();
+        let timeline_height = layouts.iter().map(|layout| layout.height).fold(0.0, f64::max).ceil();
+        let height = if has_logs {
+            height_with_logs(&runs, &frame, timeline_height).map_err(of("logs"))?
+        } else {
+            timeline_height
+        };
         let summaries = runs.iter().map(|run| sentence(run, number));
         let listings = results.iter().map(|(document, run)| listing::lines(&listed, document, run).len());
         Ok(Self {
@@ -126,6 +136,8 @@ impl Figure {
             start,
             frame,
             height,
+            timeline_height,
+            has_logs,
             is_small,
             number,
             listed,
@@ -201,9 +213,18 @@ impl Figure {
             tone: run.focus.tone,
             description: sentences.join(" ").trim_end().to_owned(),
             link: link.fragment(),
-            elements: WIDTHS.map(|width| compact(run, &self.frame, width, self.height)),
+            elements: WIDTHS.map(|width| self.elements(run, width)),
             listing: listing::html(&listing::lines(&self.listed, document, run), self.listing_lines),
         }
+    }
+
+    fn elements(&self, run: &Run, width: f64) -> String {
+        let mut elements = compact(run, &self.frame, width, self.timeline_height);
+        if self.has_logs {
+            let (logs, _) = compact_logs(run, &self.frame, width, self.timeline_height);
+            elements.push_str(&logs);
+        }
+        elements
     }
 
     /// Returns the picture at the start as an SVG file with its scenario, for Markdown that runs no scripts.
@@ -219,6 +240,7 @@ impl Figure {
         }
         texts.summary = sentence(run, self.number);
         texts.listing = listing::lines(&self.listed, document, run);
+        texts.has_logs = self.has_logs;
         let svg = compact_svg_with(run, &texts, &self.frame, WIDTHS[0], Theme::Both);
         Ok(with_link(&svg, &self.draw(&self.start, &result).link))
     }
@@ -253,6 +275,20 @@ fn shared_frame(runs: &[&Run], options: &Options) -> Result<Frame, String> {
         frame.processes = Some(parse_lanes(lanes, runs[0]).map_err(|why| format!("lanes: {why}"))?);
     }
     Ok(frame)
+}
+
+/// Returns the height that the timeline and the logs need in all these runs.
+fn height_with_logs(runs: &[&Run], frame: &Frame, timeline_height: f64) -> Result<f64, String> {
+    let mut height = timeline_height;
+    for run in runs {
+        let (_, bottom) = compact_logs(run, frame, WIDTHS[0], timeline_height);
+        height = height.max(bottom.ceil());
+    }
+    if height > timeline_height {
+        Ok(height)
+    } else {
+        Err("this lock service has neither a replicated log nor replicas".to_owned())
+    }
 }
 
 fn run(control: &Control, document: &Document, value: &Value) -> Result<(Document, Run), String> {

@@ -24,12 +24,14 @@ pub struct Options {
     pub listing: Option<String>,
     /// Number of the verdict that the sentence reports, such as `longest_takeover`.
     pub number: Option<String>,
+    /// `true` or an empty text adds the servers' logs below the timeline. Default: `false`.
+    pub logs: Option<String>,
 }
 
 impl Options {
     /// Names of all options.
     pub const ALL_NAMES: &[&str] =
-        &["control", "value", "label", "caption", "lanes", "view", "app", "listing", "number"];
+        &["control", "value", "label", "caption", "lanes", "view", "app", "listing", "number", "logs"];
     /// Names of the first seven options. [`Self::ALL_NAMES`] has all.
     pub const NAMES: [&str; 7] = ["control", "value", "label", "caption", "lanes", "view", "app"];
 
@@ -38,13 +40,22 @@ impl Options {
     /// # Errors
     /// If there is no such option.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let Self { control, value: start, label, caption, lanes, view, app, listing, number } = self;
+        let Self { control, value: start, label, caption, lanes, view, app, listing, number, logs } = self;
         let names = Self::ALL_NAMES.iter().copied();
         let mut options =
-            names.clone().zip([control, start, label, caption, lanes, view, app, listing, number]);
+            names.clone().zip([control, start, label, caption, lanes, view, app, listing, number, logs]);
         let unknown = || with_hint(format!("unknown option `{name}`"), hint(name, names));
         *options.find(|(known, _)| *known == name).ok_or_else(unknown)?.1 = Some(value.to_owned());
         Ok(())
+    }
+
+    /// Returns true if the figure has the servers' logs.
+    pub(crate) fn has_logs(&self) -> Result<bool, String> {
+        match self.logs.as_deref() {
+            Some("" | "true") => Ok(true),
+            Some("false") | None => Ok(false),
+            Some(other) => Err(format!("expected true or false, found `{other}`")),
+        }
     }
 }
 

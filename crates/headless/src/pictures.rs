@@ -90,8 +90,13 @@ impl FigureRequest {
         document.scenario()?;
         let mut options = figure::Options::default();
         for name in figure::Options::ALL_NAMES {
-            if let Some(value) = own.get(name, "a string", Value::as_str)? {
-                options.set(name, value).map_err(invalid)?;
+            let value = if *name == "logs" {
+                own.get(name, "true or false", Value::as_bool)?.map(|is_on| is_on.to_string())
+            } else {
+                own.get(name, "a string", Value::as_str)?.map(str::to_owned)
+            };
+            if let Some(value) = value {
+                options.set(name, &value).map_err(invalid)?;
             }
         }
         let frames = own.get("frames", "a whole number", Value::as_u64)?;

@@ -1,6 +1,6 @@
 //! The timeline alone and low, for a figure inside a text. The page around it supplies the colours.
 
-use scenario::{Group, Run, Tone};
+use scenario::{Group, Run, Tone, system};
 
 use super::image::{NAME_GAP, SvgImage, TYPE_SCALE_BOLD, description, draw, name_width};
 use super::pen::SvgPen;
@@ -11,6 +11,8 @@ use crate::paint::{Align, Pen as _, Text, Tint};
 
 /// Margin of a file.
 const MARGIN: f64 = 10.0;
+/// Margin beside the logs, which have one of their own.
+const LOGS_MARGIN: f64 = 6.0;
 /// Minimum width of the names' column, which the note below a store needs.
 const NAMES_LEAST: f64 = 96.0;
 /// Maximum width of that column, relative to the picture's width.
@@ -31,6 +33,8 @@ pub struct CompactTexts {
     pub summary: String,
     /// Lines below the summary.
     pub listing: Vec<ListingLine>,
+    /// True if the servers' logs stand between the picture and the summary.
+    pub has_logs: bool,
 }
 
 /// A line of a listing below a picture.
@@ -80,6 +84,23 @@ pub fn compact(run: &Run, frame: &Frame, width: f64, height: f64) -> String {
     format!("<g transform=\"scale(1 {scale})\">\n{}</g>\n", pen.elements)
 }
 
+/// Returns the SVG elements of the servers' logs below a compact picture that ends at `top`, and their lower edge.
+/// Without logs, there are no elements, and that edge is `top`.
+pub fn compact_logs(run: &Run, frame: &Frame, width: f64, top: f64) -> (String, f64) {
+    let mut image = SvgImage::empty(&SvgOptions { width, ..SvgOptions::default() });
+    image.height = top;
+    add_logs(&mut image, run, frame);
+    (image.pen.elements, image.height)
+}
+
+/// Adds the logs at the deciding instant. If no step is about a log, they are those at the end of the view.
+fn add_logs(image: &mut SvgImage, run: &Run, frame: &Frame) {
+    let at = system::entry_in_question(run).map_or(frame.view.to.min(run.end()), |question| question.decided);
+    if let Some(table) = system::log_table(run, at) {
+        image.log_table(&table, LOGS_MARGIN);
+    }
+}
+
 /// Returns the compact picture of a run as an SVG file, above a summary.
 pub fn compact_svg(run: &Run, summary: &str, frame: &Frame, width: f64, theme: Theme) -> String {
     let texts = CompactTexts { summary: summary.to_owned(), ..CompactTexts::default() };
@@ -97,6 +118,9 @@ pub fn compact_svg_with(run: &Run, texts: &CompactTexts, frame: &Frame, width: f
     draw(&mut image.pen, &scene(run, frame), &layout);
     image.pen.elements.push_str("</g>\n");
     image.height += layout.height;
+    if texts.has_logs {
+        add_logs(&mut image, run, frame);
+    }
     let tint = if run.headline.tone == Tone::Bad { Tint::Bad } else { Tint::Ink };
     image.words(&texts.summary, 15.0, true, tint);
     texts.listing.iter().for_each(|line| add_line(&mut image, line));

@@ -2,7 +2,8 @@
 
 use document::text::instant;
 use kernel::SimTime;
-use scenario::{Run, system};
+use scenario::Run;
+use scenario::system::{self, LogTable};
 
 use super::SvgOptions;
 use super::image::{SvgImage, TYPE_SCALE_BOLD};
@@ -40,12 +41,13 @@ impl SvgImage {
     pub(super) fn logs(&mut self, run: &Run) {
         let question = system::entry_in_question(run);
         if let Some(table) = question.and_then(|question| system::log_table(run, question.decided)) {
-            let width = (self.width - 2.0 * LOGS_MARGIN).min(SYSTEM_WIDTH_MAX);
-            self.sheet(
-                &layout_of_logs(&table, &NowOptions { width, type_scale: TYPE_SCALE_BOLD }),
-                LOGS_MARGIN,
-            );
+            self.log_table(&table, LOGS_MARGIN);
         }
+    }
+
+    pub(super) fn log_table(&mut self, table: &LogTable, margin: f64) {
+        let width = (self.width - 2.0 * margin).min(SYSTEM_WIDTH_MAX);
+        self.sheet(&layout_of_logs(table, &NowOptions { width, type_scale: TYPE_SCALE_BOLD }), margin);
     }
 
     fn sheet(&mut self, layout: &NowLayout, left: f64) {

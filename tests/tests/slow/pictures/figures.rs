@@ -139,6 +139,7 @@ fn invalid_options_are_refused_with_their_cause() {
         ("control=\"fault.gc.for=1s..2s\"\nvalue=\"3s\"", "value: 3s"),
         ("control=\"network.delay=20us..5ms\"", "20us"),
         ("lanes=\"W3\"", "`W3`"),
+        ("logs=\"yes\"", "logs: expected true or false"),
         ("view=\"30s..40s\"", "view: 30s..40s"),
         ("app=\"javascript:alert(1)\"", "app: "),
         ("app=\" java\tscript:alert(1)\"", "app: "),
@@ -354,6 +355,25 @@ fn the_listing_marks_the_line_of_the_pause() {
         ]
     );
     assert!(figure.svg().unwrap().contains("← W1 paused"));
+}
+
+#[test]
+fn the_logs_stand_below_the_timeline_at_each_position() {
+    for (story, control) in
+        [("raft-log", "variant=original,cut-off,behind,paused"), ("lost-token", "fault.failover.at=2s..12s")]
+    {
+        let [with, without] = ["true", "false"]
+            .map(|logs| figure(&format!("control=\"{control}\"\nlogs=\"{logs}\"\n{story}")).unwrap());
+        for value in with.positions(5) {
+            let [wide, _] = with.picture(&value).unwrap().elements;
+            let (timeline, logs) = wide.split_once("The logs at").unwrap();
+            assert!(timeline.contains(">billing<") && logs.contains(">n2<"), "{story}, {}", value.text);
+            assert!(smallest_font(logs) >= 12.0);
+            assert!(!without.picture(&value).unwrap().elements[0].contains("The logs at"));
+        }
+        assert!(with.svg().unwrap().contains("The logs at"));
+    }
+    assert!(figure("logs=\"true\"\nredis").is_err_and(|why| why.starts_with("logs: ")));
 }
 
 #[test]
