@@ -51,6 +51,8 @@ struct Gist {
     unusual_writes: Vec<(Rc<str>, WriteKind, u64)>,
     /// True if the write of the finding has replaced the data of another worker.
     overwrites: bool,
+    /// Worker that had taken over when the stale write of the finding was accepted.
+    successor: Option<Rc<str>>,
     /// True if a compare-and-set has rejected a valid write in its place, and if that update was never made.
     rejects_instead: bool,
     drops_update: bool,
@@ -79,6 +81,7 @@ impl Gist {
             }
         };
         let unusual = facts.writes.iter().filter(|write| write.stale || write.does_damage());
+        let corrupting = if finding == Finding::Corruption { subject.write } else { None };
         Self {
             finding,
             size: if finding.is_time() { rounded(findings.size(finding)) } else { findings.size(finding) },
@@ -92,8 +95,10 @@ impl Gist {
             lost_at: (finding == Finding::Lost).then_some(subject.at),
             effects,
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
-            overwrites: finding == Finding::Corruption
-                && subject.write.is_some_and(|write| facts.overwritten_by(write).is_some()),
+            overwrites: corrupting.is_some_and(|write| facts.overwritten_by(write).is_some()),
+            successor: corrupting
+                .and_then(|write| assessor.newest_lease_at(write))
+                .map(|lease| name(lease.worker)),
             rejects_instead: facts.writes.iter().any(|write| assessor.rejected_instead(write).is_some()),
             drops_update: assessor.dropped_update().is_some(),
             overlap: if topology.scheduled.is_empty() {

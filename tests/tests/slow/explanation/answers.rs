@@ -222,6 +222,11 @@ fn an_edit_of_a_race_at_the_fence_quotes_no_unchanged_summary() {
     check_edits(super::drops::drops_on("cases/bookkeeper-fence-race", 90_211_000_000..90_211_000_300));
 }
 
+#[test]
+fn a_stale_write_under_another_successor_is_not_the_same_result() {
+    check_edits(drops_of(20_823_000_200..20_823_000_280));
+}
+
 fn check_edits(all: impl Iterator<Item = Dropped>) {
     let (mut found, mut stated) = (Vec::new(), 0);
     for Dropped { name, document, run: before } in all {

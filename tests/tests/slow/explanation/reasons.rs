@@ -31,7 +31,9 @@ fn step_claims(run: &Run, step: &FocusStep) -> Vec<(&'static str, bool)> {
     let own = [" clock read ", "so it read "]
         .iter()
         .find_map(|form| Some((step.process, step.text.split_once(form)?.1)));
-    if let Some((process, rest)) = named(run, &step.text, "{}'s clock read ").or(own)
+    let of_named =
+        ["{}'s clock read ", "{}' clock read "].iter().find_map(|form| named(run, &step.text, form));
+    if let Some((process, rest)) = of_named.or(own)
         && let Some(said) = Said::parse(rest)
     {
         let at = match step.subject {
