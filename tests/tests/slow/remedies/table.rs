@@ -86,14 +86,19 @@ const BLIND: (&str, &str) =
 /// Returns true if the run of a cell shows another result than the cell.
 fn replays_otherwise(document: &Document, cell: &FixCell) -> bool {
     let Some(changes) = &cell.changes else { return cell.result != Unknown };
-    let run = settled(&FixCell::run(document, changes).unwrap());
-    let replaces_own_value = || {
-        let document = FixCell::run(document, changes).unwrap();
-        scenario::simulate(&document.scenario().unwrap()).own_overwrites() > 0
-    };
+    let shown = FixCell::run(document, changes).unwrap();
     match cell.result {
-        Fails => !(cell.failure.occurs_in(&run) || (cell.failure == Failure::Damage && replaces_own_value())),
-        Holds => cell.failure.occurs_in(&run) || run.assessment.is_unsafe,
+        // The page shows the plain run, which must last until its failure.
+        Fails => {
+            let scenario = shown.scenario().unwrap();
+            let replaces_own_value =
+                cell.failure == Failure::Damage && scenario::simulate(&scenario).own_overwrites() > 0;
+            !(cell.failure.occurs_in(&scenario::Trial::new(&scenario).judge()) || replaces_own_value)
+        }
+        Holds => {
+            let run = settled(&shown);
+            cell.failure.occurs_in(&run) || run.assessment.is_unsafe
+        }
         _ => false,
     }
 }
