@@ -35,10 +35,7 @@ jobs:
           path: |
             target/release-files/fencepost-*
             target/release-files/SHA256SUMS
-      - uses: actions/upload-pages-artifact@v5
-        if: matrix.os == 'ubuntu-24.04'
-        with:
-          path: target/release-files/site
+          overwrite: true
 
   publish:
     needs: build
@@ -51,17 +48,11 @@ jobs:
           pattern: files-*
       - run: |
           sort -k 2 files-*/SHA256SUMS > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes files-*/fencepost-* SHA256SUMS
+          # A repeated run finds the release, and replaces its files.
+          if ! gh release view "$GITHUB_REF_NAME" > /dev/null; then
+            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
+          fi
+          gh release upload "$GITHUB_REF_NAME" --clobber files-*/fencepost-* SHA256SUMS
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-
-  site:
-    needs: publish
-    runs-on: ubuntu-24.04
-    permissions:
-      pages: write
-      id-token: write
-    environment: github-pages
-    steps:
-      - uses: actions/deploy-pages@v5

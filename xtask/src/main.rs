@@ -22,6 +22,7 @@ mod scripts;
 mod serve;
 mod servers;
 mod setup;
+mod site;
 mod steps;
 mod test_report;
 mod trials;
@@ -90,6 +91,12 @@ enum Task {
         #[arg(long)]
         serve: bool,
     },
+    /// Build the page and the book for a web server into target/site/
+    Site {
+        /// Public address of that folder [default: `site` in Cargo.toml]
+        #[arg(long, value_name = "URL")]
+        address: Option<String>,
+    },
     /// Build all files that a release publishes into target/release-files/
     Release {
         /// Build only the binary, for releases that contain binaries for several systems
@@ -154,6 +161,7 @@ fn run() -> Result<ExitCode> {
                 serve::serve(&serve::Site::of(&project), 8080, serve::BOOK)?;
             }
         }
+        Task::Site { address } => site::run(&project, address.as_deref())?,
         Task::Release { only_binary, tag } => release::run(&project, only_binary, tag.as_deref())?,
         Task::Setup { all } => {
             let needs: &[Tool] = if all { &Tool::ALL } else { &Tool::PAGE };

@@ -74,6 +74,11 @@ impl Project {
         self.root.join("target/book")
     }
 
+    /// Returns the folder of the built site.
+    pub(crate) fn site(&self) -> PathBuf {
+        self.root.join("target/site")
+    }
+
     /// Returns the folder of the built examples of embedded figures.
     pub(crate) fn examples(&self) -> PathBuf {
         self.root.join("target/examples")

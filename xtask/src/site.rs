@@ -1,4 +1,4 @@
-//! The public address of the site, and the parts of its pages that need it.
+//! The site: the page with the book in `docs`, as files for any web server.
 
 use std::fs;
 use std::path::Path;
@@ -6,22 +6,72 @@ use std::path::Path;
 use anyhow::{Context as _, Result, ensure};
 use toml::Table;
 
-/// Reads the setting `site` from the workspace's manifest. Returns it with a final slash; `None` if it is empty.
-pub(super) fn address(manifest: &str) -> Result<Option<String>> {
+use crate::folder::{self, copy};
+use crate::project::Project;
+use crate::setup::{self, Tool, Toolbox};
+use crate::{artifacts, book, dist, download_size, log, page};
+
+/// Builds the site into `target/site`.
+pub(crate) fn run(project: &Project, given_address: Option<&str>) -> Result<()> {
+    let address = address(project, given_address)?;
+    let toolbox = setup::ensure(project, &Tool::SITE)?;
+    dist::figure(project, &toolbox, &project.figure())?;
+    assemble(project, &toolbox, &project.figure(), address.as_deref(), &project.site())?;
+    log::line(format!("The site is in {}", project.site().display()));
+    Ok(())
+}
+
+/// Builds the page and the book, and copies them into a folder. `figure` has the files of the full figure.
+pub(crate) fn assemble(
+    project: &Project,
+    toolbox: &Toolbox,
+    figure: &Path,
+    address: Option<&str>,
+    into: &Path,
+) -> Result<()> {
+    let command = artifacts::command_line(project)?;
+    book::build(project, toolbox, figure, &command, Some(address.unwrap_or("../")))?;
+    page::build(project, toolbox)?;
+    download_size::report(&project.dist())?;
+    folder::empty(into)?;
+    copy(&project.dist(), into)?;
+    copy(&project.book(), &into.join("docs"))?;
+    match address {
+        Some(address) => complete_previews(into, address)?,
+        None => log::line("      The site has no address: links to it get no preview image"),
+    }
+    Ok(())
+}
+
+/// Returns the public address: the given one, or else the setting `site` of the workspace's manifest.
+pub(crate) fn address(project: &Project, given: Option<&str>) -> Result<Option<String>> {
+    match given {
+        Some(given) => checked(given),
+        None => checked(&setting(&fs::read_to_string(project.root.join("Cargo.toml"))?)?),
+    }
+}
+
+fn setting(manifest: &str) -> Result<String> {
     let manifest: Table = manifest.parse()?;
     let setting = || manifest.get("workspace")?.get("metadata")?.get("fencepost")?.get("site")?.as_str();
-    let site = setting().context("Cargo.toml has no `site` in [workspace.metadata.fencepost]")?;
-    let is_address =
-        (site.starts_with("https://") || site.starts_with("http://")) && !site.contains(['"', '<', ' ', '#']);
+    Ok(setting().context("Cargo.toml has no `site` in [workspace.metadata.fencepost]")?.to_owned())
+}
+
+/// Returns an address with a final slash; `None` if it is empty.
+fn checked(address: &str) -> Result<Option<String>> {
+    if address.is_empty() {
+        return Ok(None);
+    }
+    let is_web = address.starts_with("https://") || address.starts_with("http://");
     ensure!(
-        site.is_empty() || is_address,
-        "`site` in Cargo.toml must be an address with http or https, not {site:?}"
+        is_web && !address.contains(['"', '<', ' ', '#']),
+        "the address of the site must be one with http or https, not {address:?}"
     );
-    Ok(is_address.then(|| format!("{}/", site.trim_end_matches('/'))))
+    Ok(Some(format!("{}/", address.trim_end_matches('/'))))
 }
 
 /// Makes the address of the preview image absolute in all pages of a folder, which has this address.
-pub(super) fn complete_previews(folder: &Path, address: &str) -> Result<()> {
+fn complete_previews(folder: &Path, address: &str) -> Result<()> {
     const IMAGE: &str = "<meta property=\"og:image\" content=\"";
     for entry in fs::read_dir(folder)? {
         let (name, path) = entry.map(|entry| (entry.file_name(), entry.path()))?;
@@ -40,11 +90,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_setting_is_an_address_or_empty() {
-        let of = |site: &str| address(&format!("[workspace.metadata.fencepost]\nsite = '{site}'")).ok();
+    fn an_address_ends_with_a_slash_or_is_empty() {
+        let of = |address: &str| checked(address).ok();
         assert_eq!(of("https://example.org/lab"), Some(Some("https://example.org/lab/".to_owned())));
+        assert_eq!(of("https://example.org/"), Some(Some("https://example.org/".to_owned())));
         assert_eq!((of(""), of("example.org")), (Some(None), None));
-        address(include_str!("../../../Cargo.toml")).unwrap();
+        checked(&setting(include_str!("../../Cargo.toml")).unwrap()).unwrap();
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! `cargo xtask release`: builds all files that a release publishes into one folder.
 
 mod binary;
-mod site;
 
 use std::fs;
 use std::path::Path;
@@ -9,11 +8,10 @@ use std::path::Path;
 use anyhow::{Context as _, Result, bail};
 use sha2::{Digest as _, Sha256};
 
-use crate::folder::{self, copy};
 use crate::log::{self, Stopwatch};
 use crate::project::{Project, VERSION};
 use crate::setup::{self, Tool};
-use crate::{book, crates, dist, download_size, page};
+use crate::{crates, dist, folder, site};
 
 /// Checksums of the files next to it, in the format of `sha256sum`.
 const CHECKSUMS: &str = "SHA256SUMS";
@@ -59,23 +57,12 @@ fn crates(project: &Project, into: &Path) -> Result<()> {
 
 /// Builds the npm package and the site: the page, and the book in `docs`.
 fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
-    let address = site::address(&fs::read_to_string(project.root.join("Cargo.toml"))?)?;
+    let address = site::address(project, None)?;
     let toolbox = setup::ensure(project, &Tool::SITE)?;
-    let command = crate::artifacts::command_line(project)?;
     dist::build(project, &toolbox)?;
-    dist::test(project, &command)?;
+    dist::test(project, &crate::artifacts::command_line(project)?)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
-    book::build(project, &toolbox, &project.package(), &command, Some(address.as_deref().unwrap_or("../")))?;
-    page::build(project, &toolbox)?;
-    download_size::report(&project.dist())?;
-    let site = into.join("site");
-    copy(&project.dist(), &site)?;
-    copy(&project.book(), &site.join("docs"))?;
-    match address {
-        Some(address) => site::complete_previews(&site, &address)?,
-        None => log::line("      `site` in Cargo.toml is empty: links to this site get no preview image"),
-    }
-    Ok(())
+    site::assemble(project, &toolbox, &project.package(), address.as_deref(), &into.join("site"))
 }
 
 fn add(file: &Path, to: &Path) -> Result<()> {
