@@ -182,14 +182,14 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         go(&page, "").await;
         page.shown(
             "the controls",
-            "return document.querySelectorAll('figure:has(input:enabled)').length === 13",
+            "return document.querySelectorAll('figure:has(input:enabled)').length === 12",
         )
         .await;
         for (control, key, tone) in
-            [("[role=switch]", Key::Space, "bad"), ("[type=radio]:checked", Key::Left, "warn")]
+            [("[role=switch]:checked", Key::Space, "bad"), ("[type=radio]:checked", Key::Left, "warn")]
         {
             page.keys(control, &key).await;
-            page.element(&format!("figure:has({control}:focus) [data-tone={tone}]")).await;
+            page.element(&format!("figure:has(input:focus) [data-tone={tone}]")).await;
         }
         assert_eq!(
             findings(&page).await.into_iter().filter(|found| found.contains("fp-")).collect::<Vec<_>>(),
@@ -211,13 +211,14 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         if page.renews_pictures() {
             page.resize(1200, 630).await;
             let alone =
-                "const [title, figure] = ['main h1', 'figure'].map((css) => document.querySelector(css));
+                "const [title, figure] = ['main h1', 'figure:has([type=range])'].map((css) => document.querySelector(css));
                 document.body.replaceChildren(title, figure);
                 document.body.style.cssText = 'zoom: 1.55; background: #fbfaf7; overflow: hidden';
                 title.textContent = title.innerText;
                 title.style.cssText = 'margin: 14px 0 0; text-align: center';
                 figure.style.margin = '12px auto';
-                figure.querySelector('a').remove()";
+                figure.querySelector('a').remove();
+                figure.querySelector('.fp-listing').remove()";
             page.run(alone, vec![]).await;
             fs::copy(
                 page.save_screenshot("essay-preview").await,
@@ -227,8 +228,9 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         }
 
         go(&page, "").await;
-        page.keys("figure input:enabled", &Key::Home).await;
-        let (summary, link) = (page.text(".fp-summary").await, page.prop(".fp-explore", "href").await);
+        page.keys("figure [type=range]:enabled", &Key::Home).await;
+        let summary = page.text("figure:has([type=range]) .fp-summary").await;
+        let link = page.prop("figure:has([type=range]) .fp-explore", "href").await;
         page.client.goto(&link).await.expect("the full figure is served");
         page.wait_for("the same run", &summary, async || text_in(&page, 0, ".verdict-sentence").await).await;
     });

@@ -60,6 +60,18 @@ fn run(name: &str, value: Option<&str>) -> (Document, Run) {
     figure.run(figure.start()).unwrap()
 }
 
+/// Runs the billing job with a variant and changed values, for a statement that has no figure.
+fn billing(variant: Option<&str>, changes: &[(&str, &str)]) -> Run {
+    let mut document = Document::parse(include_str!("../../../../docs/essay/billing.toml")).unwrap();
+    if let Some(variant) = variant {
+        document = document.with_variant(variant).unwrap();
+    }
+    for (path, value) in changes {
+        document.set(path, value).unwrap();
+    }
+    scenario::simulate(&document.scenario().unwrap())
+}
+
 fn charges(run: &Run) -> Vec<SimTime> {
     let charges = run
         .facts
@@ -82,7 +94,7 @@ fn each_figure_has_its_picture() {
 
 /// A second picture has the name of the first, and the value of the control.
 #[test]
-fn each_figure_has_a_second_picture_with_another_sentence() {
+fn each_control_has_a_second_picture_with_another_result() {
     let (page, figures) = (fs::read_to_string(docs().join("README.md")).unwrap(), essay().0);
     let mut with_two = Vec::new();
     for line in page.lines() {
@@ -91,13 +103,21 @@ fn each_figure_has_a_second_picture_with_another_sentence() {
         let [name, second] = names[..] else { continue };
         let value = second.strip_prefix(&format!("{name}-")).unwrap();
         let [first, other] = [None, Some(value)].map(|value| figure(&figures[name], value));
-        let sentence = |figure: &Figure| figure.picture(figure.start()).unwrap().summary;
-        assert_ne!(sentence(&first), sentence(&other), "{second}");
+        // Raft keeps the data intact either way, so its result is in the steps.
+        let has_logs = figures[name].option("logs").is_some();
+        let result = |figure: &Figure| {
+            let picture = figure.picture(figure.start()).unwrap();
+            if has_logs { picture.description } else { picture.summary }
+        };
+        assert_ne!(result(&first), result(&other), "{second}");
         golden::check_file(&docs().join(format!("images/essay/{second}.svg")), &other.svg().unwrap())
             .unwrap();
         with_two.push(name);
     }
-    assert_eq!(with_two.len(), figures.len());
+    assert_eq!(
+        with_two.len(),
+        figures.values().filter(|block| block.option("control") != Some("none")).count()
+    );
 }
 
 #[test]
@@ -108,14 +128,44 @@ fn each_figure_shows_the_cause_that_its_text_names() {
         ("raise", "before-the-read", "raises the fence"),
         ("clock", "13.5s", "check passes"),
         ("redis", "5.5s", "no copy of A's"),
-        ("raft", "original", "votes for n2"),
-        ("raft", "cut-off", "replaced"),
-        ("raft", "behind", "refuses"),
+        ("commit", "connected", "committed"),
+        ("commit", "cut-off", "replaced"),
+        ("retry", "fence", "retry after a timeout"),
+        ("retry", "idempotency-key", "key known"),
+        ("version", "old-version", "old version"),
     ] {
         assert!(
             figure(&essay().0[name], Some(value)).svg().unwrap().contains(label),
             "{name}, {value}: {label}"
         );
+    }
+    assert!(figure(&essay().0["raft"], None).svg().unwrap().contains("refuses"));
+}
+
+#[test]
+fn no_figure_has_a_token_before_the_text_explains_it() {
+    for name in ["alone", "lease", "pause", "check"] {
+        assert!(run(name, None).1.facts.leases.iter().all(|lease| lease.token.is_none()), "{name}");
+    }
+}
+
+#[test]
+fn links_to_the_headings_of_releases_keep_working() {
+    let page = fs::read_to_string(docs().join("README.md")).unwrap();
+    let headings = page.lines().filter(|line| line.starts_with('#'));
+    let mut anchors: Vec<String> = headings
+        .map(|line| {
+            line.trim_start_matches(['#', ' ']).to_lowercase().replace(['?', '\'', ','], "").replace(' ', "-")
+        })
+        .collect();
+    anchors.extend(page.split("<a id=\"").skip(1).map(|rest| rest.split('"').next().unwrap().to_owned()));
+    // Those of `3a7c049d`, and then the new ones of `331be150`.
+    let released = "leases-and-fencing-tokens no-lock a-lock-and-a-crash a-lease the-pause check-before-you-write \
+        a-longer-lease whose-clock the-token when-to-raise-the-fence where-tokens-come-from two-leaders \
+        a-store-that-cannot-fence what-to-take-away where-to-go-next the-playground \
+        a-lock-that-expires the-fence the-clock the-lost-token rafts-log the-remedies";
+    for anchor in released.split(' ') {
+        assert_eq!(anchors.iter().filter(|known| *known == anchor).count(), 1, "{anchor}");
     }
 }
 
@@ -149,7 +199,12 @@ fn every_number_of_the_text_comes_from_a_run() {
             rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))
         ),
         format!("At {}, A resumes", instant(resumes)),
-        format!("With a lease of {}, A resumes", setting("longer", Some("10s"), "lock.ttl")),
+        "With a lease of 10 s, A resumes".to_owned(),
+        "In 2021, the developers".to_owned(),
+        format!("The lease lasts {}", setting("clock", None, "lock.ttl")),
+        format!("it needs {} for a charge", setting("clock", None, "worker.B.program.2.steps.0.work")),
+        format!("it needs {} for a charge", setting("redis", None, "worker.B.program.2.steps.0.work")),
+        format!("the lease is back at {}", setting("redis", None, "lock.ttl")),
         format!("A gets token {}, and B gets token {}", token[0], token[1]),
         format!("already seen {}, and rejects {}", token[1], token[0]),
         format!("paused for just {}", setting("raise", None, "fault.pause.for")),
@@ -165,12 +220,14 @@ fn every_number_of_the_text_comes_from_a_run() {
     for markup in ["<b class=\"w1\">", "<b class=\"w2\">", "</b>"] {
         text = text.replace(markup, "");
     }
-    for phrase in phrases {
-        assert!(text.contains(&phrase), "the essay should say: {phrase}");
-        text = text.replace(&phrase, "");
+    for phrase in &phrases {
+        assert!(text.contains(phrase), "the essay should say: {phrase}");
+    }
+    for phrase in &phrases {
+        text = text.replace(phrase, "");
     }
     let is_name = |word: &&str| {
-        ["W1", "W2", "n1", "n2", "n3"].iter().any(|name| word.starts_with(name)) || word.contains("://")
+        ["S3", "n1", "n2", "n3"].iter().any(|name| word.starts_with(name)) || word.contains("://")
     };
     let unchecked: Vec<_> =
         text.split(' ').filter(|word| !is_name(word) && word.contains(char::is_numeric)).collect();
@@ -181,15 +238,14 @@ fn every_number_of_the_text_comes_from_a_run() {
 #[test]
 fn each_figure_shows_what_the_text_says() {
     for (name, value, count) in [
-        ("twice", None, 9),
-        ("twice", Some("2s"), 6),
+        ("alone", None, 6),
+        ("alone", Some("true"), 3),
         ("lease", Some("never"), 3),
         ("lease", None, 6),
-        ("pause", Some("19s"), 6),
+        ("pause", None, 9),
+        ("pause", Some("2s"), 6),
         ("check", Some("11s"), 6),
         ("check", None, 7),
-        ("longer", None, 9),
-        ("longer", Some("10s"), 6),
         ("token", None, 6),
         ("token", Some("off"), 9),
         ("raise", None, 7),
@@ -198,22 +254,36 @@ fn each_figure_shows_what_the_text_says() {
         ("clock", Some("1s"), 6),
         ("redis", None, 10),
         ("redis", Some("8.5s"), 6),
+        ("commit", None, 6),
+        ("commit", Some("cut-off"), 6),
+        ("raft", None, 6),
+        ("leaders", None, 7),
+        ("leaders", Some("on"), 6),
+        ("retry", None, 7),
+        ("retry", Some("idempotency-key"), 6),
+        ("version", None, 6),
     ] {
         assert_eq!(charges(&run(name, value).1).len(), count, "{name}, {value:?}");
     }
-    let duplicates = |value| run("idempotency", Some(value)).1.verdict.duplicates;
-    assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (3, 0));
-    for (name, value, overwritten) in [
-        ("leaders", "off", 1),
-        ("leaders", "on", 0),
-        ("reads", "lease", 0),
-        ("reads", "slow-lease", 1),
-        ("reads", "slow-read-index", 0),
-    ] {
-        assert_eq!(run(name, Some(value)).1.verdict.corrupting, overwritten, "{name}, {value}");
+    let stale = |value| run("version", Some(value)).1.verdict.stale_accepted;
+    assert_eq!((stale("old-version"), stale("reread-version")), (0, 1));
+    for (name, value) in [("commit", None), ("commit", Some("cut-off")), ("raft", None)] {
+        assert_eq!(run(name, value).1.verdict.token_regressions, 0, "{name}, {value:?}");
     }
-    for variant in ["original", "cut-off", "behind"] {
-        let verdict = run("raft", Some(variant)).1.verdict;
-        assert_eq!((verdict.duplicates, verdict.token_regressions), (0, 0), "{variant}");
-    }
+}
+
+#[test]
+fn each_statement_without_a_figure_has_a_run() {
+    let duplicates = |variant, changes| billing(variant, changes).verdict.duplicates;
+    assert_eq!(duplicates(Some("stops"), &[]), 1);
+    assert_eq!(duplicates(None, &[("lock.ttl", "10s")]), 0);
+    assert_eq!(duplicates(Some("server-fails"), &[]), 0);
+    assert_eq!(duplicates(Some("worker-pauses"), &[]), 3);
+    assert_eq!(
+        duplicates(
+            None,
+            &[("store.billing.kind", "external-api"), ("store.billing.idempotency.retention", "24h")]
+        ),
+        0
+    );
 }
