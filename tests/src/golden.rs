@@ -39,6 +39,18 @@ pub fn check_generated(file: &str, [begin, end]: [&str; 2], wanted: &str) {
     assert_eq!(found, wanted, "{file} is outdated: {begin}");
 }
 
+/// Joins the rows of a generated table that have equal cells. Returns their names as a list of code, and the cells.
+pub fn joined_rows<'n>(rows: impl IntoIterator<Item = (&'n str, String)>) -> Vec<(String, String)> {
+    let mut joined: Vec<(String, String)> = Vec::new();
+    for (name, cells) in rows {
+        match joined.iter_mut().find(|(_, known)| *known == cells) {
+            Some((names, _)) => names.extend([", `", name, "`"]),
+            None => joined.push((format!("`{name}`"), cells)),
+        }
+    }
+    joined
+}
+
 /// Returns the path of a golden file.
 pub fn path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("golden").join(name)

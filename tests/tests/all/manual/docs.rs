@@ -1,6 +1,6 @@
 //! Checks the documentation. The keys of each lock service are generated from the schema, the tables of client
 //! libraries from their files, and the table of stories, the diagram and the pictures from their scenarios.
-//! `UPDATE=1 cargo test -p fencepost-tests --test all docs::` rewrites them.
+//! `UPDATE=1 cargo test --test all docs::` rewrites them.
 
 use std::fs;
 use std::path::PathBuf;
@@ -30,10 +30,7 @@ fn kinds_with_a_page() -> impl Iterator<Item = &'static str> {
 #[test]
 fn the_keys_of_each_lock_service_are_those_of_the_schema() {
     let schema = document::schema();
-    let marks = [
-        "<!-- keys: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
-        "<!-- end of keys -->",
-    ];
+    let marks = ["<!-- keys: made by `UPDATE=1 cargo test --test all docs::` -->", "<!-- end of keys -->"];
     // `none` has no keys.
     for (kind, page) in kinds_with_a_page().map(|kind| (kind, kind)).chain([("lab", "README")]) {
         let table = crate::manual::lock_keys::table(&schema, kind);
@@ -47,18 +44,49 @@ fn the_diagram_of_the_first_story_is_the_golden_one() {
     fencepost_tests::golden::check_file(&root().join("docs/formats/diagram.mmd"), &diagram).unwrap();
 }
 
+/// The problems that the stories show, each with the names of its stories.
+const PROBLEMS: [(&str, &str); 9] = [
+    (
+        "A holder is paused past its lease",
+        "double-charge kleppmann-gc-pause billing redis zookeeper consul chubby playground",
+    ),
+    ("A job runs twice", "message-processed-twice skip-locked external-api none sweeper-storm"),
+    ("A clock is wrong", "early-expiry clock-skew hazelcast redlock dynamodb-item id-generator"),
+    (
+        "A token is issued twice",
+        "lost-token failover redis-failover operator restored-backup postgres-row lab global-table raft-log",
+    ),
+    ("There are two leaders", "two-leaders raft minority stale-read controller-epoch handover"),
+    (
+        "A lock is lost or stuck",
+        "leader-election-lost kubernetes lock-never-released sidecar dynamodb-lock-client herd",
+    ),
+    ("A worker only seems to have the lock", "etcd-line postgres-advisory"),
+    ("A fence has gaps", "fence-options sql dynamodb kafka journal felix"),
+    (
+        "The store has no fence",
+        "versioned-row s3-manifest stream session-checked lease-row advisory-connection row-lock",
+    ),
+];
+
 #[test]
-fn the_table_of_stories_has_each_with_its_title_and_link() {
-    let row = |story: &scenario::BuiltInScenario| {
-        let title = Document::parse(story.text).unwrap().get("title").unwrap();
-        format!("[`{0}`](../../#v=1&story={0}) | {title}\n", story.name)
-    };
-    let rows: String = scenario::stories().iter().map(row).collect();
-    let marks = [
-        "<!-- stories: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
-        "<!-- end of stories -->",
-    ];
-    check_generated("docs/page/stories.md", marks, &format!("\nstory | what it shows\n---|---\n{rows}\n"));
+fn the_list_of_stories_has_each_once_with_its_title_and_link() {
+    let (mut list, mut listed) = (String::new(), Vec::new());
+    for (problem, names) in PROBLEMS {
+        list += &format!("\n## {problem}\n\n");
+        for name in names.split(' ') {
+            let title = Document::parse(scenario::story(name).unwrap().text).unwrap().get("title").unwrap();
+            list += &format!("- [`{name}`](../../#v=1&story={name}): {title}\n");
+            listed.push(name);
+        }
+    }
+    let mut all: Vec<&str> = scenario::stories().iter().map(|story| story.name).collect();
+    all.sort_unstable();
+    listed.sort_unstable();
+    assert_eq!(listed, all, "add a new story to PROBLEMS");
+    let marks =
+        ["<!-- stories: made by `UPDATE=1 cargo test --test all docs::` -->", "<!-- end of stories -->"];
+    check_generated("docs/page/stories.md", marks, &format!("{list}\n"));
 }
 
 #[test]
@@ -211,19 +239,13 @@ fn every_rule_has_a_section() {
 
 #[test]
 fn the_tables_of_client_libraries_are_those_of_their_files() {
-    use crate::manual::product_tables::{behavior, evidence, presets, settings};
-    const PAGE: &str = "docs/models/clients.md";
-    for (file, name, table) in [
-        (PAGE, "presets", presets()),
-        (PAGE, "behavior", behavior()),
-        (PAGE, "evidence", evidence()),
-        ("docs/models/settings.md", "settings", settings()),
-    ] {
-        let begin = format!(
-            "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
-        );
-        // Three tables are in one file, so one test rewrites them.
-        check_generated(file, [&begin, &format!("<!-- end of {name} -->")], &table);
+    use crate::manual::product_tables::{behavior, evidence, presets, stand_ins};
+    for (name, table) in
+        [("products", presets() + &stand_ins()), ("behavior", behavior()), ("evidence", evidence())]
+    {
+        let begin = format!("<!-- {name}: made by `UPDATE=1 cargo test --test all docs::` -->");
+        // The tables are in one file, so one test rewrites them.
+        check_generated("docs/models/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
     }
 }
 

@@ -1,28 +1,24 @@
 //! Writes the tables of client libraries from the products' files.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
 use document::product::Preset;
 use document::{Table, Value};
+use fencepost_tests::golden::joined_rows;
 
 pub(crate) const QUESTIONS: [&str; 5] =
     ["renews", "reports_loss", "checks_owner", "releases_on_sigterm", "passes_token"];
 
-/// Returns the file of a preset, with the settings of the one that it extends.
+fn read(name: &str) -> Value {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../crates/document/products/{name}.toml"));
+    Value::Table(fs::read_to_string(path).unwrap().parse().unwrap())
+}
+
 pub(crate) fn file(library: Preset) -> Value {
-    let path = format!("../crates/document/products/{}.toml", library.name());
-    let mut file: Table =
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap().parse().unwrap();
-    let extended =
-        file.get("extends").and_then(Value::as_str).map(|name| self::file(Preset::named(name).unwrap()));
-    if let Some(settings) =
-        extended.as_ref().and_then(|other| other.get("setting")).filter(|_| file.get("setting").is_none())
-    {
-        file.insert("setting", settings.clone());
-    }
-    Value::Table(file)
+    read(library.name())
 }
 
 fn text<'v>(value: &'v Value, key: &str) -> &'v str {
@@ -44,20 +40,18 @@ fn services_of(entry: &Value) -> String {
     if names.is_empty() { String::new() } else { format!(" on {}", names.join(" and ")) }
 }
 
-/// Returns a table with a row for each preset for which `cells` returns one.
+/// Returns a table with a row for each preset. Presets with equal cells share one.
 fn table(headings: &str, cells: impl Fn(Preset, &Value) -> Vec<String>) -> String {
     let mut out = format!("| `client` | {headings} |\n|---|{}\n", "---|".repeat(headings.split('|').count()));
-    for library in Preset::all() {
-        let cells = cells(library, &file(library));
-        if cells.iter().any(|cell| !cell.is_empty()) {
-            let _ = writeln!(out, "| `{}` | {} |", library.name(), cells.join(" | "));
-        }
+    let rows = Preset::all().map(|library| (library.name(), cells(library, &file(library)).join(" | ")));
+    for (names, cells) in joined_rows(rows) {
+        let _ = writeln!(out, "| {names} | {cells} |");
     }
     out
 }
 
 pub(crate) fn presets() -> String {
-    table("lock services | behavior | defaults of `lock`", |library, file| {
+    table("`lock.kind` | product | defaults of `lock`", |library, file| {
         let keys =
             |table| entries(table).map(|(key, value)| format!("`{key} = {value}`")).collect::<Vec<_>>();
         let mut defaults = keys(file.get("lock"));
@@ -70,6 +64,19 @@ pub(crate) fn presets() -> String {
             defaults.join(", "),
         ]
     })
+}
+
+/// Returns the rows that follow those of [`presets`]: for each kind of lock, the products that it stands in for.
+pub(crate) fn stand_ins() -> String {
+    let file = read("names");
+    let mut names_by_kinds: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for product in list(&file, "product") {
+        names_by_kinds.entry(text(product, "kinds")).or_default().extend(text(product, "names").split(' '));
+    }
+    let row = |(kinds, names): (&str, Vec<&str>)| {
+        format!("| none | `{}` | {} | |\n", kinds.replace(' ', "`, `"), names.join(", "))
+    };
+    names_by_kinds.into_iter().map(row).collect()
 }
 
 /// Returns an answer of the table `behavior`, and its source.
@@ -96,29 +103,21 @@ pub(crate) fn behavior() -> String {
 }
 
 pub(crate) fn evidence() -> String {
-    table("versions | measured | not modelled", |library, file| {
-        let measured = file.get("measured").map_or_else(
-            || "no".to_owned(),
-            |runs| {
-                format!("{}{}, in `{}`", text(runs, "version"), services_of(runs), text(runs, "recording"))
-            },
-        );
+    table("versions | not modelled", |library, file| {
+        let mut versions = library.product().version.to_owned();
+        if let Some(runs) = file.get("measured") {
+            let _ = write!(
+                versions,
+                "; measured with {}{}, in `{}`",
+                text(runs, "version"),
+                services_of(runs),
+                text(runs, "recording")
+            );
+        }
         let omissions = list(file, "not_modelled").iter().map(|entry| {
             let bold = if entry.get("can_do_damage").is_some() { "**" } else { "" };
             format!("{bold}{}{bold}{}", text(entry, "text"), services_of(entry))
         });
-        vec![library.product().version.to_owned(), measured, omissions.collect::<Vec<_>>().join("; ")]
-    })
-}
-
-pub(crate) fn settings() -> String {
-    table("key in a document, and the setting in the product", |_, file| {
-        let mut lines: Vec<String> = Vec::new();
-        for setting in list(file, "setting") {
-            let template = entries(setting.get("write")).next().and_then(|(_, template)| template.as_str());
-            let line = template.map(|template| format!("`{}`: `{}`", text(setting, "key"), template.trim()));
-            lines.extend(line.filter(|line| !lines.contains(line)));
-        }
-        vec![lines.join("<br>")]
+        vec![versions, omissions.collect::<Vec<_>>().join("; ")]
     })
 }

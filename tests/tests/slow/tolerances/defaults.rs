@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::fs;
 
 use explore::{Figure, FigureGroup, Limit, Tolerances};
+use fencepost_tests::golden::joined_rows;
 
 use super::preset;
 
@@ -17,37 +18,45 @@ const TABLES: [(&str, &[FigureGroup]); 3] = [
     ("Data is at risk from", &[FigureGroup::Risk]),
 ];
 
-fn row(name: &str, sheet: &Tolerances, groups: &[FigureGroup]) -> String {
-    let mut row = format!("| `{name}` |");
+/// Returns the cells of a sheet in one table, without the name.
+fn cells(sheet: &Tolerances, groups: &[FigureGroup]) -> String {
+    let mut cells = String::new();
     for tolerance in sheet.figures.iter().filter(|tolerance| groups.contains(&tolerance.figure.group())) {
         let _ = match (tolerance.limit, tolerance.proven) {
-            (Limit::NotApplicable, _) => write!(row, " – |"),
-            _ if tolerance.assumes.is_some() => write!(row, " *{}* |", tolerance.value_text()),
-            (_, true) => write!(row, " **{}** |", tolerance.value_text()),
-            (_, false) => write!(row, " {} |", tolerance.value_text()),
+            (Limit::NotApplicable, _) => write!(cells, " – |"),
+            _ if tolerance.assumes.is_some() => write!(cells, " *{}* |", tolerance.value_text()),
+            (_, true) => write!(cells, " **{}** |", tolerance.value_text()),
+            (_, false) => write!(cells, " {} |", tolerance.value_text()),
         };
     }
-    row + "\n"
+    cells
 }
 
 #[test]
 fn the_page_has_every_preset_and_the_figures_of_some() {
     let page = fs::read_to_string(PAGE).unwrap();
+    let tables = page.split_once(BEGIN).unwrap().1;
+    let cells_of = |name: &str| -> Vec<&str> {
+        let rows = tables.lines().filter_map(|line| line.split_once("` |"));
+        rows.filter(|(names, _)| names.split('`').any(|known| known == name))
+            .map(|(_, cells)| cells)
+            .collect()
+    };
     for name in explore::presets() {
-        assert!(
-            page.contains(&format!("| `{name}` |")),
+        assert_eq!(
+            cells_of(name).len(),
+            TABLES.len(),
             "docs/evidence/defaults.md lacks {name}: see its comment"
         );
     }
     for name in ["controller-runtime", "redisson4", "shedlock"] {
         let sheet = Tolerances::of(&preset(name, &[])).unwrap();
-        for (_, groups) in TABLES {
-            let row = row(name, &sheet, groups);
-            assert!(
-                page.contains(&row),
-                "docs/evidence/defaults.md is outdated, see its comment. It lacks {row}"
-            );
-        }
+        let wanted = TABLES.map(|(_, groups)| cells(&sheet, groups));
+        assert_eq!(
+            cells_of(name),
+            wanted,
+            "docs/evidence/defaults.md is outdated for {name}: see its comment"
+        );
     }
 }
 
@@ -66,11 +75,9 @@ fn the_page_has_the_figures_of_all_presets() {
             names.join(" | "),
             "---|".repeat(names.len())
         );
-        wanted.extend(sheets.iter().map(|(name, sheet)| row(name, sheet, groups)));
-    }
-    wanted.push_str("\n## Settings\n\n| preset | settings |\n|---|---|\n");
-    for (name, sheet) in sheets.iter().filter(|(_, sheet)| !sheet.settings.is_empty()) {
-        let _ = writeln!(wanted, "| `{name}` | {} |", sheet.settings_text());
+        for (names, cells) in joined_rows(sheets.iter().map(|(name, sheet)| (*name, cells(sheet, groups)))) {
+            let _ = writeln!(wanted, "| {names} |{cells}");
+        }
     }
     wanted.push('\n');
     let page = fs::read_to_string(PAGE).unwrap();
