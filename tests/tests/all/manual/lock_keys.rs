@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use document::model::KINDS;
 use serde_json::{Map, Value};
 
 /// Keys that docs/models/locks/README.md explains once, each with the default that it states. A kind with
@@ -39,9 +40,24 @@ fn description(entry: &Value) -> String {
     text
 }
 
-/// Returns the description of a key, and a line for each of its choices or inner keys.
-fn meaning(schema: &Value, key: &Value) -> String {
+/// Returns the first kind that has a key of this name with the same choices.
+fn first_with_choices(schema: &Value, name: &str, key: &Value) -> Option<&'static str> {
+    let choices = key["$ref"].as_str()?;
+    schema.pointer(choices.strip_prefix('#')?)?.get("oneOf")?;
+    let has_them =
+        |kind: &&str| keys_of(schema, kind).get(name).is_some_and(|other| other["$ref"] == choices);
+    KINDS.iter().map(|kind| kind.name).find(has_them)
+}
+
+/// Returns the description of a key, and a line for each of its choices or inner keys. Choices that several kinds share stand
+/// on the page of the first.
+fn meaning(schema: &Value, kind: &str, name: &str, key: &Value) -> String {
     let mut text = description(key);
+    if let Some(first) = first_with_choices(schema, name, key)
+        && first != kind
+    {
+        return format!("{text} Values: as with [`{first}`]({first}.md#keys).");
+    }
     let pointer = key["$ref"].as_str().and_then(|reference| reference.strip_prefix('#'));
     if let Some(definition) = pointer.and_then(|pointer| schema.pointer(pointer)) {
         for choice in definition["oneOf"].as_array().into_iter().flatten() {
@@ -65,7 +81,7 @@ pub(crate) fn table(schema: &Value, kind: &str) -> String {
         } else if BASED_ON_REDIS.contains(&kind) && keys_of(schema, "redis").get(name) == Some(key) {
             as_in_redis.push(format!("`{name}`"));
         } else {
-            let _ = writeln!(out, "| `{name}` | {} |", meaning(schema, key));
+            let _ = writeln!(out, "| `{name}` | {} |", meaning(schema, kind, name, key));
         }
     }
     out.push('\n');
