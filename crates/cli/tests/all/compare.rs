@@ -1,20 +1,8 @@
 //! `fencepost compare`.
 
-use std::fs;
-
 use serde_json::Value;
 
-use crate::common::{bad, good, root, with_input};
-
-/// `transcripts` compares the page with the real output.
-#[test]
-fn the_output_on_the_reference_page_fits_a_screen() {
-    let page = fs::read_to_string(root().join("docs/tasks/choose-lock.md")).expect("read the page");
-    let (_, rest) = page.split_once("$ fencepost compare billing --no-fence\n").expect("the example");
-    let (output, _) = rest.split_once("```").expect("the block ends");
-    assert!(!output.contains('…'), "the example leaves nothing out");
-    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 60);
-}
+use crate::common::{bad, good, with_input};
 
 #[test]
 fn json_has_a_cell_for_each_lock_and_fault() {

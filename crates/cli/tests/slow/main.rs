@@ -6,6 +6,7 @@ mod common;
 #[path = "../../../../tests/src/folders.rs"]
 mod folders;
 
+mod compare;
 mod fixes;
 mod odds;
 #[cfg(feature = "png")]
