@@ -54,6 +54,17 @@ fn a_lost_or_stuck_lock_comes_first_if_there_is_no_damage() {
 }
 
 #[test]
+fn a_long_hold_without_any_write_is_named() {
+    let names_hold = |duration| {
+        let Run { assessment, headline, .. } = run("job-outlasts-run", &[("duration", duration)]);
+        assert_eq!(assessment.availability, Availability::Ok);
+        headline.availability.contains("after A got the lock")
+    };
+    assert!(names_hold("10m"));
+    assert!(!names_hold("70m"), "A has written, and B's hold has only begun");
+}
+
+#[test]
 fn a_crash_at_the_last_instant_is_no_lost_lock() {
     let run = run("k8s-api-restart", &[("fault.f.on", "A"), ("fault.f.at", "120s")]);
     assert_eq!(run.assessment.availability, Availability::Ok);

@@ -41,7 +41,7 @@ impl<'a> Assessor<'a> {
                 Some(takeover) => [Some(takeover), vacancy()],
                 None if !has_service => [Some("The workers use no lock service.".to_owned()), idle],
                 None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
-                None => [Some(self.unrecorded_loss()), vacancy().or(idle)],
+                None => [Some(self.unrecorded_loss()), vacancy().or(idle).or_else(|| self.unwritten_job())],
             },
         };
         let at_once = if rating == Rating::ConcurrentWork {
@@ -150,6 +150,19 @@ impl<'a> Assessor<'a> {
             })
         });
         lapse.map_or_else(|| "No running holder lost its lock.".to_owned(), |lapse| lapse.sentence())
+    }
+
+    /// Names a holder that has kept the lock for longer than a takeover may last, in a run that ends before its first write.
+    fn unwritten_job(&self) -> Option<String> {
+        let Activity { facts, topology, holds, end, .. } = &self.activity;
+        let hold = holds.iter().find(|hold| hold.until.is_none())?;
+        let has_job = topology.jobs.iter().any(|job| job.worker == hold.belief.worker);
+        let length = end.since(hold.belief.from);
+        if !has_job || !facts.writes.is_empty() || length <= self.scenario.takeover_goal() {
+            return None;
+        }
+        let (name, length) = (self.name(hold.belief.worker), rounded_length(length));
+        Some(format!("The run ends {length} after {name} got the lock, before any write has arrived."))
     }
 
     /// Describes the first loss of a lock, and counts the others.
