@@ -34,4 +34,5 @@ stories! {
     session_checked s3_manifest external_api dynamodb stream id_generator kafka journal sql row_lock
     leader_election_lost message_processed_twice lock_never_released clock_skew failover two_leaders
     playground double_charge stale_read controller_epoch early_expiry lost_token raft_log
+    global_table skip_locked
 }

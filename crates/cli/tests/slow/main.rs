@@ -6,6 +6,7 @@ mod common;
 #[path = "../../../../tests/src/folders.rs"]
 mod folders;
 
+#[cfg(unix)]
 mod compare;
 mod fixes;
 mod odds;

@@ -359,19 +359,20 @@ fn the_listing_marks_the_line_of_the_pause() {
 
 #[test]
 fn the_logs_stand_below_the_timeline_at_each_position() {
-    for (story, control) in
-        [("raft-log", "variant=original,cut-off,behind,paused"), ("lost-token", "fault.failover.at=2s..12s")]
-    {
+    for (story, control, heading) in [
+        ("raft-log", "variant=original,cut-off,behind,paused", "The logs at"),
+        ("lost-token", "fault.failover.at=2s..12s", "The stored grants at"),
+    ] {
         let [with, without] = ["true", "false"]
             .map(|logs| figure(&format!("control=\"{control}\"\nlogs=\"{logs}\"\n{story}")).unwrap());
         for value in with.positions(5) {
             let [wide, _] = with.picture(&value).unwrap().elements;
-            let (timeline, logs) = wide.split_once("The logs at").unwrap();
+            let (timeline, logs) = wide.split_once(heading).unwrap();
             assert!(timeline.contains(">billing<") && logs.contains(">n2<"), "{story}, {}", value.text);
             assert!(smallest_font(logs) >= 12.0);
-            assert!(!without.picture(&value).unwrap().elements[0].contains("The logs at"));
+            assert!(!without.picture(&value).unwrap().elements[0].contains(heading));
         }
-        assert!(with.svg().unwrap().contains("The logs at"));
+        assert!(with.svg().unwrap().contains(heading));
     }
     assert!(figure("logs=\"true\"\nredis").is_err_and(|why| why.starts_with("logs: ")));
 }
