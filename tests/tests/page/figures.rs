@@ -212,6 +212,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
             page.resize(1200, 630).await;
             let alone =
                 "const [title, figure] = ['main h1', 'figure:has([type=range])'].map((css) => document.querySelector(css));
+                document.head.append(...document.querySelectorAll('main :is(style, link)'));
                 document.body.replaceChildren(title, figure);
                 document.body.style.cssText = 'zoom: 1.55; background: #fbfaf7; overflow: hidden';
                 title.textContent = title.innerText;
