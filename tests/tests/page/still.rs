@@ -5,8 +5,8 @@ use document::Document;
 use fantoccini::key::Key;
 use fencepost_tests::{played, sweeps};
 use scenario::link::Link;
-use scenario::{Move, simulate};
-use serde_json::Value;
+use scenario::{Move, Run, simulate};
+use serde_json::{Value, json};
 
 use crate::appearance::wait_two_frames;
 use crate::banner::Host;
@@ -82,16 +82,33 @@ async fn hold(page: &Page, host: Host, from: (f64, f64), to: (f64, f64)) {
     assert_eq!(lanes(page, host).await, before);
 }
 
-/// Releases the mouse, and checks that the result stays, and is that of a native run.
-async fn let_go(page: &Page, host: Host) -> Link {
-    let in_hand = result(page, host).await;
+/// Releases the mouse. Returns the link, and its native run.
+async fn release(page: &Page, host: Host) -> (Link, Run) {
     page.release(MOUSE).await;
     page.comes_to_rest().await;
     let link = link(page, host).await;
     println!("{}", link.fragment());
     let run = simulate(&link.document().unwrap().scenario().unwrap()).explained();
+    (link, run)
+}
+
+/// Ends a move, and checks that the result stays, and is that of a native run.
+async fn let_go(page: &Page, host: Host) -> Link {
+    let in_hand = result(page, host).await;
+    let (link, run) = release(page, host).await;
     page.shows_banner(host, "the result", run.banner(Move::Opened)).await;
     assert_eq!(result(page, host).await, in_hand);
+    link
+}
+
+/// Drops a new fault, and checks that the result in hand was that of a native run, and that the banner now is about the fault.
+async fn drop_new(page: &Page) -> Link {
+    let in_hand = result(page, Host::Page).await;
+    let (link, run) = release(page, Host::Page).await;
+    let id = link.fault.as_deref().expect("the new fault is selected");
+    page.shows_banner(Host::Page, "the result", run.banner(Move::Dropped(id))).await;
+    let colour = &result(page, Host::Page).await[0];
+    assert_eq!(in_hand, json!([colour, run.banner(Move::Opened).headline]));
     link
 }
 
@@ -142,7 +159,7 @@ async fn a_fault_is_dropped(page: &Page) {
     let (before, unfolded) = (result(page, Host::Page).await, "n1".to_owned());
     hold_new(page, "failover", 1.0, 0.2).await;
     assert_ne!(result(page, Host::Page).await, before);
-    let link = let_go(page, Host::Page).await;
+    let link = drop_new(page).await;
     assert!(page.texts(".caption b").await.contains(&unfolded));
     has_lanes_of(page, &link).await;
 }
@@ -247,7 +264,7 @@ fn the_picture_glides_and_the_write_falls_unless_motion_is_reduced() {
 
             hold_new(&page, "failover", 1.0, 0.2).await;
             page.run(WATCH, vec![]).await;
-            let_go(&page, Host::Page).await;
+            drop_new(&page).await;
             page.wait_for("the motion", &after_drop.to_owned(), motions).await;
             page.element(".stage:not(.falling)").await;
         }
@@ -274,7 +291,7 @@ fn drops_and_moves_in_many_stories_change_only_the_run() {
                 open(&page, story).await;
                 let lanes = page.texts(".caption").await.len() as f64;
                 hold_new(&page, kind, places.between(1.0, lanes).floor(), places.between(0.25, 0.85)).await;
-                assert!(let_go(&page, Host::Page).await.fault.is_some());
+                drop_new(&page).await;
             }
             open(&page, story).await;
             hold_fault(&page, places.between(20.0, 140.0)).await;
