@@ -65,6 +65,48 @@ fn a_long_hold_without_any_write_is_named() {
 }
 
 #[test]
+fn a_job_is_done_once_its_holder_has_written_and_released() {
+    let unfinished = |fault: &str, changes: &[(&str, &str)]| {
+        let fault = format!("[{{ id = 'f', {fault} }}]");
+        let changes = [&[("fault", fault.as_str()), ("duration", "200s")], changes].concat();
+        run("skip-locked", &changes).verdict.unfinished
+    };
+    // A sends its acknowledgement at 10.006 s, and would get the answer at 10.008 s.
+    for kind in ["terminate", "crash"] {
+        for at in ["10.006s", "10.007s"] {
+            assert_eq!(
+                unfinished(&format!("kind = '{kind}', on = 'A', at = '{at}'"), &[]),
+                0,
+                "{kind} at {at}"
+            );
+        }
+    }
+    // A's repeated claims arrive after B has done the job.
+    let delay = "kind = 'delay', from = 'A', to = 'others', extra = '50s', at = '3ms', for = '50s'";
+    assert_eq!(unfinished(delay, &[("store.results.kind", "versioned-row")]), 0);
+
+    let in_the_work = "kind = 'terminate', on = 'A', at = '5s'";
+    let acknowledges_first = "[{ acquire = 'job' }, { claim = 'results' }, { release = 'job' }, { work = '10s' }, { write = 'results' }]";
+    assert_eq!(unfinished(in_the_work, &[("worker.A.program", acknowledges_first)]), 1);
+    let writes_twice = "[{ acquire = 'job' }, { claim = 'results' }, { write = 'results' }, { work = '10s' },
+        { write = 'results' }, { release = 'job' }]";
+    let acknowledges_at_shutdown =
+        [("worker.A.program", writes_twice), ("worker.A.shutdown", "[{ release = 'job' }]")];
+    assert_eq!(unfinished(in_the_work, &acknowledges_at_shutdown), 1);
+}
+
+#[test]
+fn a_message_is_given_back_only_if_its_holder_stops_before_it_acknowledges() {
+    for (at, is_acknowledged) in [("10.0055s", false), ("10.006s", true)] {
+        let fault = format!("[{{ id = 'f', kind = 'terminate', on = 'A', at = '{at}' }}]");
+        let run = run("skip-locked", &[("fault", &fault)]);
+        assert_eq!(run.facts.leases.len() == 1, is_acknowledged, "{at}");
+        let says_so = run.events.iter().any(|event| event.text.contains("A acknowledges"));
+        assert_eq!(says_so, is_acknowledged, "{at}");
+    }
+}
+
+#[test]
 fn a_crash_at_the_last_instant_is_no_lost_lock() {
     let run = run("k8s-api-restart", &[("fault.f.on", "A"), ("fault.f.at", "120s")]);
     assert_eq!(run.assessment.availability, Availability::Ok);

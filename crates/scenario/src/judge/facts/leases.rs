@@ -246,6 +246,7 @@ impl Facts {
         let Some((released, Loss::Released)) = belief.ended else { return false };
         self.incidents.iter().any(|end| {
             (end.process, end.at) == (belief.worker, released)
+                && end.record <= belief.end_record
                 && matches!(end.what, IncidentKind::Stopped { .. })
         })
     }

@@ -4,7 +4,7 @@ use kernel::{Map, ProcessId};
 
 use super::Activity;
 use super::activity::Absences;
-use crate::judge::facts::{DeadlineBy, Facts, IncidentKind, Lease, RowState, Write, WriteKind};
+use crate::judge::facts::{Belief, DeadlineBy, Facts, IncidentKind, Lease, Loss, RowState, Write, WriteKind};
 use crate::world::topology::Topology;
 
 /// Work at a store that no worker will finish.
@@ -59,11 +59,8 @@ pub(crate) fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<I
         let items = jobs().map(|job| job.items).max()?;
         let is_done = done >= items && (state == RowState::Done || jobs().all(|job| !job.finishes));
         // Without a number of items, only the claim shows that work is left.
-        ((is_abandoned && items == 0) || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob {
-            store,
-            done,
-            items,
-        })
+        let is_left = is_abandoned && items == 0 && !is_written_and_released(facts, topology, store);
+        (is_left || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob { store, done, items })
     })
 }
 
@@ -101,6 +98,31 @@ fn is_claim_abandoned(facts: &Facts, absences: &Map<ProcessId, Absences>, store:
         incident.process == claim.worker && incident.record > claim.record && incident.what.ends_pass()
     });
     next.map_or_else(|| is_final(absences, claim.worker), |next| next.what != IncidentKind::Finished)
+}
+
+/// Returns true if the newest holder that has claimed a store's row has also written it, and its program has then
+/// released the lock. A release by a worker that stops does not count.
+fn is_written_and_released(facts: &Facts, topology: &Topology, store: ProcessId) -> bool {
+    let accepted_under = |belief: &Belief| {
+        let holder = (store, belief.worker, Some(belief.grant));
+        facts
+            .writes
+            .iter()
+            .filter(move |write| write.accepted && (write.store, write.worker, write.under) == holder)
+    };
+    let Some(lock) = topology.lock_of(store) else { return false };
+    let mut beliefs = facts.beliefs.iter().filter(|belief| belief.lock == *lock);
+    let has_claimed = |belief: &&Belief| accepted_under(belief).any(|write| write.kind == WriteKind::Raise);
+    let Some(newest) = beliefs.rfind(has_claimed) else { return false };
+
+    let while_held = newest.record..=newest.end_record;
+    let has_written = accepted_under(newest)
+        .any(|write| matches!(write.kind, WriteKind::Item { .. }) && while_held.contains(&write.record));
+    let has_left_program = facts.incidents.iter().any(|incident| {
+        let leaves = incident.what.ends_pass() || matches!(incident.what, IncidentKind::ShutsDown { .. });
+        leaves && incident.process == newest.worker && while_held.contains(&incident.record)
+    });
+    has_written && !has_left_program && matches!(newest.ended, Some((_, Loss::Released)))
 }
 
 /// Returns the last accepted claim of a store's row.
