@@ -514,11 +514,40 @@ fn unfinished(run: &Run) -> u64 {
             .filter_map(|belief| belief.ended);
         let losses = ended.take_while(|(_, why)| !matches!(why, Loss::Released | Loss::Crashed)).count();
         let is_in_vain = losses >= 3 && run.headline.availability.contains("times in a row") && fails_again();
-        if (!is_continued || is_in_vain) && (is_abandoned || is_left) {
+        let is_dropped = is_abandoned && !is_written_and_released(run, *store);
+        if (!is_continued || is_in_vain) && (is_dropped || is_left) {
             unfinished += u64::from(items.saturating_sub(done).max(1));
         }
     }
     unfinished
+}
+
+/// Returns true if, among the holders that have claimed a store's row, the newest has written it, and its release came
+/// before any end of its program.
+fn is_written_and_released(run: &Run, store: ProcessId) -> bool {
+    let mut is_complete = false;
+    for belief in run.facts.beliefs.iter().filter(|it| Some(&it.lock) == run.topology.lock_of(store)) {
+        let accepted = run.facts.writes.iter().filter(|it| it.store == store && it.accepted);
+        let own: Vec<_> =
+            accepted.filter(|it| it.worker == belief.worker && it.under == Some(belief.grant)).collect();
+        if own.iter().all(|it| it.kind != WriteKind::Raise) {
+            continue;
+        }
+        let first_item = own.iter().find(|it| matches!(it.kind, WriteKind::Item { .. }));
+        let first_end = run.facts.incidents.iter().find(|it| {
+            use IncidentKind::{Finished, Restarted, Restarts, ShutsDown, Stopped};
+            it.process == belief.worker
+                && it.record >= belief.record
+                && matches!(
+                    it.what,
+                    Finished | Restarted | Restarts { .. } | ShutsDown { .. } | Stopped { .. }
+                )
+        });
+        is_complete = belief.ended.is_some_and(|(_, why)| why == Loss::Released)
+            && first_item.is_some_and(|it| it.record <= belief.end_record)
+            && first_end.is_none_or(|it| it.record > belief.end_record);
+    }
+    is_complete
 }
 
 /// Replays claims and incidents in the order of the trace. Returns true if the program that holds the last
