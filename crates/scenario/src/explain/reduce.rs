@@ -14,10 +14,15 @@ use crate::judge::assessment::Finding;
 /// Returns `None` if the budget is spent. The undecided candidates then keep their estimates.
 pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> Option<()> {
     let own = trials.own.clone();
-    // Of candidates that each suffice and rank alike below, the one remains that the trace suggests, and then the earliest.
+    let mut parts = vec![Part::None; candidates.len()];
+    for (index, candidate) in candidates.iter().enumerate().filter(|(_, candidate)| candidate.is_fault()) {
+        parts[index] = part_of(trials, candidate, index)?;
+    }
+    // Of candidates that each suffice, the last remains: the fault that has the greatest part in this run, then the one
+    // that the trace suggests, and then the earliest.
     let mut order: Vec<usize> = (0..candidates.len()).collect();
     kernel::order::by_key(&mut order, |index| {
-        (candidates[*index].is_cause, Reverse((candidates[*index].at, *index)))
+        (parts[*index], candidates[*index].is_cause, Reverse((candidates[*index].at, *index)))
     });
 
     // A fault that found no target could find one in another run, and stand in for the cause that this run lacks.
@@ -73,14 +78,8 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
             candidate.is_cause = !only_blocks && !is_side_effect && !trials.is_idle_as_long(without);
         }
     }
-    // The last that suffices remains: a setting, or else the fault that has the greatest part in this run.
-    let mut parts = vec![Part::None; candidates.len()];
-    for &index in &optional {
-        if optional.len() > 1 && candidates[index].is_fault() {
-            parts[index] = part_of(trials, &candidates[index], index)?;
-        }
-    }
-    kernel::order::by_key(&mut optional, |index| (!candidates[*index].is_fault(), parts[*index]));
+    // A setting that suffices remains before any fault.
+    kernel::order::by_key(&mut optional, |index| !candidates[*index].is_fault());
     keep_enough(trials, candidates, removed, &optional)
 }
 

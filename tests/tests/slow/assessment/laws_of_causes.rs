@@ -132,6 +132,15 @@ fn a_suspected_fault_without_an_effect_does_not_excuse_lost_messages() {
     assert_eq!(with, plain);
 }
 
+/// The holder is paused before its write. Without that pause, it would wait as long for a lost answer.
+#[test]
+fn lost_messages_that_change_no_event_are_no_cause() {
+    let (_, document, added) = run_on("cases/kleppmann-gc-pause", 268);
+    let scenario = document.scenario().unwrap();
+    let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| causes(&short_run(run).unwrap()));
+    assert_eq!(with, plain);
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
