@@ -22,6 +22,14 @@ impl Page {
         self.element(&format!("#{tab}")).await;
     }
 
+    /// Waits for the results of the tab Tune. They move what is below them as they arrive, so an earlier click could miss.
+    pub(crate) async fn has_tune_results(&self) {
+        let has_results = "return document.querySelector('.tolerance:not(.outdated)') !== null
+            && document.querySelector('#tolerances-progress').textContent === ''
+            && document.querySelector('#trade-off .panel-head .hint').textContent === ''";
+        self.shown("the results of Tune", has_results).await;
+    }
+
     pub(crate) async fn click_in_menu(&self, menu: &str, css: &str) {
         self.click(&format!("{menu} summary")).await;
         self.click(css).await;

@@ -169,6 +169,7 @@ fn an_immediate_reload_keeps_each_edit_and_a_demonstration_changes_none() {
         let before = page.stored().await;
         assert_eq!(before.len(), 1);
         page.open_tab("tune").await;
+        page.has_tune_results().await;
         page.click("[data-figure='takeover_crash']:enabled:not(.outdated)").await;
         page.shown("the run", "return document.title.includes('takeover after a crash')").await;
         assert!(page.stored().await == before);

@@ -193,10 +193,8 @@ async fn a_pause_that_is_too_short_gets_an_offer_that_does_damage(page: &Page) {
 fn a_curve_compares_the_values_of_a_duration() {
     let damage = format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice')");
     on_link("curves", UNFENCED_BILLING, async move |page| {
-        page.watch_work().await;
         page.open_tab("tune").await;
-        // The results above the form move it as they arrive.
-        page.becomes_idle().await;
+        page.has_tune_results().await;
         page.click("#curves > summary").await;
         page.fill("#curves-from", "nonsense").await;
         page.click("#curves-search").await;
@@ -254,6 +252,7 @@ fn the_frequency_of_damage_is_estimated() {
             page.shown(text, &said).await;
         };
         page.open_tab("tune").await;
+        page.has_tune_results().await;
         page.click("#often > summary").await;
         page.click("#often-search").await;
         said("s pause: Once in ").await;

@@ -55,6 +55,7 @@ async fn the_figures_follow_a_slider_and_open_their_runs(page: &Page) {
     }
     shows_takeover_of(page, &document).await;
 
+    page.has_tune_results().await;
     page.click(TAKEOVER).await;
     page.shown("the run", "return document.title.includes('takeover after a crash')").await;
     assert_eq!(page.attr(TAKEOVER, "aria-current").await, "true");
