@@ -6,6 +6,7 @@ mod drops;
 mod intervals;
 mod laws;
 mod reasons;
+mod reruns;
 mod standstill;
 mod statements;
 mod steps;

@@ -2,11 +2,12 @@
 
 use fencepost_tests::explained::runs;
 use kernel::{ProcessId, RecordKind, SimTime};
+use scenario::Run;
 use scenario::facts::IncidentKind;
-use scenario::{Run, Trial};
 use timeline::{Options, Scene, layout};
 
 use super::drops::{Dropped, drops, pauses_before_sends};
+use super::reruns::assert_trial_agrees;
 use crate::sampling::sample;
 
 /// Returns the inputs that processes take, and the checks and writes of workers.
@@ -55,8 +56,7 @@ fn no_process_acts_while_it_is_drawn_as_stopped() {
         found.extend(defects.into_iter().map(|defect| format!("{name}: {defect}")));
         if run.facts.blocks.iter().any(|block| block.planned_start(&run.topology) < block.from) {
             delayed += 1;
-            let judged = Trial::new(&run.scenario).judge();
-            assert_eq!((judged.verdict, judged.assessment), (run.verdict, run.assessment), "{name}");
+            assert_trial_agrees(&name, &run);
         }
     }
     assert!(found.is_empty(), "{}", found.join("\n"));

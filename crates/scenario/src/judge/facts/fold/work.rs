@@ -51,10 +51,12 @@ impl Fold<'_> {
 
     /// Returns true for the note of a scheduled job that a timeout or a refused connection has caused.
     fn follows_no_answer(&self, note: &Record<SimTypes>) -> bool {
-        let Some(RecordKind::Input(input)) = self.trace.get(note.cause).map(|cause| &cause.what) else {
-            return false;
+        let lacks_answer = match self.trace.get(note.cause).map(|cause| &cause.what) {
+            Some(RecordKind::Input(input)) => !matches!(input, InputKind::Message),
+            // The trace of a trial leaves out all inputs but messages. A recording does not say what has caused a note.
+            _ => self.trace.count() > self.trace.records().len() as u64,
         };
-        self.topology.scheduled.contains(&note.process) && !matches!(input, InputKind::Message)
+        lacks_answer && self.topology.scheduled.contains(&note.process)
     }
 
     pub(super) fn sweep(&mut self, id: RecordId, record: &Record<SimTypes>, note: SweeperNote) {
