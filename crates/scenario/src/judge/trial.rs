@@ -13,7 +13,7 @@ use super::cancel;
 use super::reruns::Rerun;
 use crate::judge::assessment::{Assessment, Assessor, Unsettled};
 use crate::judge::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
-use crate::judge::verdict::{Activity, Verdict, verdict};
+use crate::judge::verdict::{Activity, Verdict, verdict_of};
 use crate::world::topology::{Group, Member, PlannedFault, Topology, plan_fault, plan_until};
 
 /// See [`Simulation::STEPS_MAX`](crate::Simulation::STEPS_MAX).
@@ -187,7 +187,7 @@ impl Trial {
     /// [`simulate`](crate::simulate).
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        verdict(&self.facts(), &self.topology, self.now())
+        verdict_of(&Activity::new(&self.facts(), &self.topology, self.now()).with_programs_of(&self.scenario))
     }
 
     /// Runs to the scenario's duration. Verdict and assessment are the same as those of

@@ -69,7 +69,14 @@ fn a_job_is_done_once_its_holder_has_written_and_released() {
     let unfinished = |fault: &str, changes: &[(&str, &str)]| {
         let fault = format!("[{{ id = 'f', {fault} }}]");
         let changes = [&[("fault", fault.as_str()), ("duration", "200s")], changes].concat();
-        run("skip-locked", &changes).verdict.unfinished
+        let run = run("skip-locked", &changes);
+        assert_eq!(Trial::new(&run.scenario).verdict(), run.verdict, "{fault}");
+        assert_eq!(
+            run.assessment.availability == Availability::NoProgress,
+            run.verdict.unfinished > 0,
+            "{fault}"
+        );
+        run.verdict.unfinished
     };
     // A sends its acknowledgement at 10.006 s, and would get the answer at 10.008 s.
     for kind in ["terminate", "crash"] {
@@ -93,6 +100,26 @@ fn a_job_is_done_once_its_holder_has_written_and_released() {
     let acknowledges_at_shutdown =
         [("worker.A.program", writes_twice), ("worker.A.shutdown", "[{ release = 'job' }]")];
     assert_eq!(unfinished(in_the_work, &acknowledges_at_shutdown), 1);
+
+    let writes_after_release =
+        "[{ acquire = 'job' }, { claim = 'results' }, { write = 'results' }, { release = 'job' },
+        { work = '10s' }, { write = 'results' }, { work = '10s' }]";
+    // The release is on its way at 6.5 ms.
+    for (at, expected) in [("6500us", 1), ("5s", 1), ("15s", 0)] {
+        for kind in ["terminate", "crash"] {
+            let fault = format!("kind = '{kind}', on = 'A', at = '{at}'");
+            assert_eq!(
+                unfinished(&fault, &[("worker.A.program", writes_after_release)]),
+                expected,
+                "{fault}"
+            );
+        }
+    }
+
+    let holds_three_times =
+        "[{ repeat = 3, steps = [{ acquire = 'job' }, { claim = 'results' }, { write = 'results' },
+        { release = 'job' }, { work = '10s' }] }]";
+    assert_eq!(unfinished(in_the_work, &[("worker.A.program", holds_three_times)]), 1);
 }
 
 #[test]

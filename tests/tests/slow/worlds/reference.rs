@@ -3,7 +3,7 @@
 
 #![expect(clippy::wildcard_enum_match_arm, reason = "kept simple: only a few of many variants matter")]
 
-use document::model::{FaultKind, Lock};
+use document::model::{FaultKind, Lock, items_in};
 use std::collections::BTreeSet;
 
 use actors::types::Note;
@@ -522,30 +522,24 @@ fn unfinished(run: &Run) -> u64 {
     unfinished
 }
 
-/// Returns true if, among the holders that have claimed a store's row, the newest has written it, and its release came
-/// before any end of its program.
+/// Returns true if, among the holders that have claimed a store's row, the newest has released the lock, and has written as
+/// many items since its grant as its program has.
 fn is_written_and_released(run: &Run, store: ProcessId) -> bool {
     let mut is_complete = false;
     for belief in run.facts.beliefs.iter().filter(|it| Some(&it.lock) == run.topology.lock_of(store)) {
         let accepted = run.facts.writes.iter().filter(|it| it.store == store && it.accepted);
-        let own: Vec<_> =
-            accepted.filter(|it| it.worker == belief.worker && it.under == Some(belief.grant)).collect();
-        if own.iter().all(|it| it.kind != WriteKind::Raise) {
+        let own: Vec<_> = accepted.filter(|it| it.worker == belief.worker).collect();
+        if own.iter().all(|it| it.kind != WriteKind::Raise || it.under != Some(belief.grant)) {
             continue;
         }
-        let first_item = own.iter().find(|it| matches!(it.kind, WriteKind::Item { .. }));
-        let first_end = run.facts.incidents.iter().find(|it| {
-            use IncidentKind::{Finished, Restarted, Restarts, ShutsDown, Stopped};
-            it.process == belief.worker
-                && it.record >= belief.record
-                && matches!(
-                    it.what,
-                    Finished | Restarted | Restarts { .. } | ShutsDown { .. } | Stopped { .. }
-                )
-        });
+        let whole = own.iter().filter(|it| it.sent >= belief.from && it.part.is_none_or(|part| part.is_last));
+        let items: BTreeSet<u32> = whole
+            .filter_map(|it| if let WriteKind::Item { item, .. } = it.kind { Some(item) } else { None })
+            .collect();
+        let worker = run.scenario.worker.iter().find(|it| it.name == run.name(belief.worker)).unwrap();
+        let planned = items_in(worker.program.as_deref().unwrap(), run.name(store));
         is_complete = belief.ended.is_some_and(|(_, why)| why == Loss::Released)
-            && first_item.is_some_and(|it| it.record <= belief.end_record)
-            && first_end.is_none_or(|it| it.record > belief.end_record);
+            && items.len() >= planned.max(1) as usize;
     }
     is_complete
 }

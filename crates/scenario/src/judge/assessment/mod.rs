@@ -98,6 +98,7 @@ pub(crate) struct Assessor<'a> {
 
 impl<'a> Assessor<'a> {
     pub(crate) fn new(activity: Activity<'a>, scenario: &'a Scenario, is_cut_short: bool) -> Self {
+        let activity = activity.with_programs_of(scenario);
         let (verdict, idle) = (verdict_of(&activity), availability::idle(&activity, scenario));
         Self { activity, scenario, verdict, idle, is_cut_short }
     }

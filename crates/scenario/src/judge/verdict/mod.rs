@@ -9,6 +9,7 @@ pub(crate) mod verdict_number;
 mod waits;
 mod work;
 
+use document::model::{Scenario, Step, Worker};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 pub(crate) use self::activity::{Absences, Period, absences, covered, without};
@@ -75,6 +76,8 @@ pub struct Verdict {
 pub(crate) struct Activity<'a> {
     pub(crate) facts: &'a Facts,
     pub(crate) topology: &'a Topology,
+    /// Workers of the scenario; empty if only the facts are known.
+    workers: &'a [Worker],
     pub(crate) end: SimTime,
     pub(crate) absences: Map<ProcessId, Absences>,
     pub(crate) holds: Vec<Hold<'a>>,
@@ -87,7 +90,15 @@ impl<'a> Activity<'a> {
         let absences = absences(facts, topology, end);
         let holds = holds::holds(facts, topology, &absences);
         let working = holds::working(&holds, holds::unlocked_work(facts, topology, &holds), &absences, end);
-        Self { facts, topology, end, absences, holds, working }
+        Self { facts, topology, workers: &[], end, absences, holds, working }
+    }
+
+    pub(crate) fn with_programs_of(self, scenario: &'a Scenario) -> Self {
+        Self { workers: &scenario.worker, ..self }
+    }
+
+    fn program_of(&self, worker: ProcessId) -> Option<&'a [Step]> {
+        self.workers.iter().find(|known| known.name == self.topology.name(worker))?.program.as_deref()
     }
 
     /// Returns true if the worker will do nothing more, even after the end of the simulation.
@@ -96,7 +107,8 @@ impl<'a> Activity<'a> {
     }
 }
 
-/// Computes the verdict.
+/// Computes the verdict. The facts do not tell whether a program writes again after it has released its lock. So this counts
+/// every abandoned claim without a number of items as `unfinished`. The verdict of a [`Run`](crate::Run) follows the programs.
 pub fn verdict(facts: &Facts, topology: &Topology, horizon: SimTime) -> Verdict {
     verdict_of(&Activity::new(facts, topology, horizon))
 }

@@ -1,5 +1,6 @@
 //! Finds work that is left at the end and that no worker will do.
 
+use document::model::items_in;
 use kernel::{Map, ProcessId};
 
 use super::Activity;
@@ -59,7 +60,7 @@ pub(crate) fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<I
         let items = jobs().map(|job| job.items).max()?;
         let is_done = done >= items && (state == RowState::Done || jobs().all(|job| !job.finishes));
         // Without a number of items, only the claim shows that work is left.
-        let is_left = is_abandoned && items == 0 && !is_written_and_released(facts, topology, store);
+        let is_left = is_abandoned && items == 0 && !is_written_and_released(activity, store);
         (is_left || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob { store, done, items })
     })
 }
@@ -100,29 +101,38 @@ fn is_claim_abandoned(facts: &Facts, absences: &Map<ProcessId, Absences>, store:
     next.map_or_else(|| is_final(absences, claim.worker), |next| next.what != IncidentKind::Finished)
 }
 
-/// Returns true if the newest holder that has claimed a store's row has also written it, and its program has then
-/// released the lock. A release by a worker that stops does not count.
-fn is_written_and_released(facts: &Facts, topology: &Topology, store: ProcessId) -> bool {
-    let accepted_under = |belief: &Belief| {
-        let holder = (store, belief.worker, Some(belief.grant));
+/// Returns true if the newest holder that has claimed a store's row has released the lock, and since its grant the store has
+/// accepted all of its program's writes. Returns false if the programs are unknown.
+fn is_written_and_released(activity: &Activity<'_>, store: ProcessId) -> bool {
+    let Activity { facts, topology, .. } = activity;
+    let Some(lock) = topology.lock_of(store) else { return false };
+    let accepted_from = |worker| {
         facts
             .writes
             .iter()
-            .filter(move |write| write.accepted && (write.store, write.worker, write.under) == holder)
+            .filter(move |write| write.accepted && (write.store, write.worker) == (store, worker))
     };
-    let Some(lock) = topology.lock_of(store) else { return false };
-    let mut beliefs = facts.beliefs.iter().filter(|belief| belief.lock == *lock);
-    let has_claimed = |belief: &&Belief| accepted_under(belief).any(|write| write.kind == WriteKind::Raise);
-    let Some(newest) = beliefs.rfind(has_claimed) else { return false };
+    let has_claimed = |belief: &&Belief| {
+        accepted_from(belief.worker)
+            .any(|write| write.kind == WriteKind::Raise && write.under == Some(belief.grant))
+    };
+    let Some(newest) = facts.beliefs.iter().filter(|belief| belief.lock == *lock).rfind(has_claimed) else {
+        return false;
+    };
+    let Some(program) = activity.program_of(newest.worker) else { return false };
 
-    let while_held = newest.record..=newest.end_record;
-    let has_written = accepted_under(newest)
-        .any(|write| matches!(write.kind, WriteKind::Item { .. }) && while_held.contains(&write.record));
-    let has_left_program = facts.incidents.iter().any(|incident| {
-        let leaves = incident.what.ends_pass() || matches!(incident.what, IncidentKind::ShutsDown { .. });
-        leaves && incident.process == newest.worker && while_held.contains(&incident.record)
-    });
-    has_written && !has_left_program && matches!(newest.ended, Some((_, Loss::Released)))
+    let mut written: Map<u32, ()> = Map::new();
+    for write in accepted_from(newest.worker) {
+        if let WriteKind::Item { item, .. } = write.kind
+            && write.part.is_none_or(|part| part.is_last)
+            && write.sent >= newest.from
+        {
+            written.insert(item, ());
+        }
+    }
+    let has_written_all =
+        !written.is_empty() && written.len() >= items_in(program, topology.name(store)) as usize;
+    has_written_all && matches!(newest.ended, Some((_, Loss::Released)))
 }
 
 /// Returns the last accepted claim of a store's row.
