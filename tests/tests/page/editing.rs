@@ -211,7 +211,8 @@ async fn a_risky_setting_is_fixed(page: &Page) {
     page.click("#fence-switch").await;
     page.shown("a risk", "return document.querySelectorAll('.risk').length === 1").await;
     page.screenshot("risks").await;
-    page.click(".risk button").await;
+    // The table above the button is still growing, so a click could miss.
+    page.keys(".risk button", &Key::Enter).await;
     page.shown("no risks", NO_RISKS).await;
     page.open_tab("why").await;
     page.shows_run_of("billing", None, &[]).await;

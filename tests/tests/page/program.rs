@@ -68,7 +68,8 @@ async fn pause_after_a_new_check(page: &Page) {
 
 async fn try_without_the_assumption(page: &Page) {
     page.click("#open-other-faults").await;
-    page.click(".assumption button").await;
+    // The table above the button is still growing, so a click could miss.
+    page.keys(".assumption button", &Key::Enter).await;
     page.open_tab("why").await;
     page.element("#verdict.bad").await;
     page.click("#undo").await;
