@@ -76,18 +76,21 @@ fn assert_links_show_cells(table: &Table) {
     }
 }
 
-/// The holder's program has no release, and ends 6 s after the scenario.
+/// The holders' programs have no release, and end after their scenarios.
 #[test]
 fn links_end_with_work_that_outlasts_the_scenario() {
-    let story = fencepost_tests::cases().into_iter().find(|case| case.name() == "id-generator").unwrap();
-    let own = table(&story.document, &[LockTable::OWN], None);
-    let intact: Vec<_> = cells(&own).map(|(_, cell)| cell).filter(|cell| !cell.is_unsafe()).collect();
-    // A jump of the clock back to an earlier write repeats an id.
-    assert_eq!(intact.len(), 5);
-    for cell in intact {
-        let longest = idle(cell.idle_run.as_ref().unwrap_or(&cell.run));
-        let is_shown = longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1);
-        assert!(is_shown, "{}: {longest:?} in the link, {:?} in the cell", cell.fault.name(), cell.idle);
+    // In `id-generator`, a jump of the clock back to an earlier write repeats an id.
+    for (story, intact) in [("id-generator", 5), ("leader-election-lost", 7)] {
+        let own = table(&fencepost_tests::documents::document(story, &[]), &[LockTable::OWN], None);
+        assert_eq!(cells(&own).filter(|(_, cell)| !cell.is_unsafe()).count(), intact, "{story}");
+        for (_, cell) in cells(&own) {
+            let name = format!("{story}, {}", cell.fault.name());
+            let longest = idle(cell.idle_run.as_ref().unwrap_or(&cell.run));
+            let is_shown = longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1);
+            assert!(is_shown, "{name}: {longest:?} in the link, {:?} in the cell", cell.idle);
+            let shown = Trial::new(&cell.run.scenario().unwrap()).judge();
+            assert_eq!(shown.assessment.is_unsafe, cell.is_unsafe(), "{name}");
+        }
     }
 }
 

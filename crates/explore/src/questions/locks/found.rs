@@ -45,7 +45,7 @@ impl Badness {
 }
 
 /// Rounds up to two digits, and to whole milliseconds.
-fn rounded_up(time: Span) -> Span {
+pub(super) fn rounded_up(time: Span) -> Span {
     let unit = 10_u64.pow(time.as_micros().max(10_000).ilog10() - 1);
     Span::from_micros(time.as_micros().next_multiple_of(unit))
 }

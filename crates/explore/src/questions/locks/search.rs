@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
+use document::model::Scenario;
 use kernel::{SimTime, Span};
+use scenario::Judged;
 use serde_json::Value;
 
 use super::cell::{document_of, usual_size};
 use super::column::{Column, survey};
-use super::found::{Badness, Found, Sample};
+use super::found::{Badness, Found, Sample, rounded_up};
 use super::{Cell, LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::cover::Steps;
@@ -132,8 +134,10 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         found.worst.badness.data = column.data(&survey);
     }
     if row.is_own() {
-        end_with_work(runner, row, &mut found.worst)?;
-        end_with_work(runner, row, &mut found.idlest)?;
+        end_worst_with_work(runner, row, &mut found.worst)?;
+        if let Some(shorter) = ending_with_work(runner, row, &found.idlest)? {
+            found.idlest = shorter;
+        }
     }
     Ok(Some(found))
 }
@@ -191,13 +195,30 @@ pub(super) fn claimed_starts(survey: &Survey, fault: LockFault) -> Steps {
     (from, steps(until).saturating_sub(1).max(from))
 }
 
-/// Ends the document of a harmless run with the holder's work, if a longer one would look stuck.
-fn end_with_work(runner: &mut Runner, row: &LockRow, sample: &mut Sample) -> Step<()> {
-    if sample.badness.harm == Harm::None {
-        let shown = || document_of(row, sample)?.scenario().ok();
-        if let Some(end) = end_of_work(runner, &shown, sample.badness.idle.length)? {
-            sample.end = steps(end);
+/// Returns the sample with a document that ends with the holder's work, if a longer one would look stuck.
+fn ending_with_work(runner: &mut Runner, row: &LockRow, sample: &Sample) -> Step<Option<Sample>> {
+    let end = end_of_work(runner, &|| scenario_of(row, sample), sample.badness.idle.length)?;
+    Ok(end.map(|end| Sample { end: steps(end), ..sample.clone() }))
+}
+
+/// Ends the worst run with the holder's work, unless its harm comes later. Its document then has a longer wait than the cell.
+fn end_worst_with_work(runner: &mut Runner, row: &LockRow, worst: &mut Sample) -> Step<()> {
+    let Some(shorter) = ending_with_work(runner, row, worst)? else { return Ok(()) };
+    if worst.badness.harm != Harm::None {
+        let whole = runner.judge(&|| scenario_of(row, worst))?;
+        let part = runner.judge(&|| scenario_of(row, &shorter))?;
+        let harm_of = |run: Judged| (run.assessment.is_unsafe, run.assessment.data, run.verdict.lost_acks);
+        if let Some(whole) = whole
+            && part.map(harm_of) != Some(harm_of(whole))
+        {
+            worst.badness.idle.length = rounded_up(whole.longest_idle);
+            return Ok(());
         }
     }
+    *worst = shorter;
     Ok(())
+}
+
+fn scenario_of(row: &LockRow, sample: &Sample) -> Option<Scenario> {
+    document_of(row, sample)?.scenario().ok()
 }
