@@ -94,6 +94,18 @@ fn links_end_with_work_that_outlasts_the_scenario() {
     }
 }
 
+/// A chunk takes many transactions. A holder that is cut off from its store leaves one half written, and the next one repeats it.
+#[test]
+fn no_lock_protects_a_holder_that_is_cut_off_in_the_middle_of_a_chunk() {
+    let table =
+        table(&fencepost_tests::documents::document("dynamodb", &[]), &[LockTable::OWN, "etcd"], None);
+    for lock in [LockTable::OWN, "etcd"] {
+        let partition = cell(&table, lock, LockFault::Partition);
+        assert_eq!(partition.data, Data::Damaged, "{lock}");
+        assert!(simulate(&partition.run.scenario().unwrap()).verdict.duplicates > 0, "{lock}");
+    }
+}
+
 #[test]
 fn a_link_that_runs_for_longer_keeps_the_goal_that_its_cell_has_missed() {
     let own =

@@ -123,7 +123,7 @@ impl LockFault {
     }
 
     /// Returns the common faults, and then the others of this column's kind. A preset gets only those that a lock must
-    /// withstand in any system: a single late write, and a fault of the holder together with a server.
+    /// withstand in any system: a single late write, a holder that is cut off from all hosts, and a fault of the holder together with a server.
     pub(super) fn faults(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
         let common = self.common(survey);
         let failover = common.iter().find(|entry| entry.fault.form == Form::Failover);
@@ -133,6 +133,7 @@ impl LockFault {
             let is_common = is_leaders_crash || common.iter().any(|one| one.fault == entry.fault);
             let is_of_preset = match (entry.role, entry.fault.form) {
                 (Role::Holder, Form::LateMessage(to, _)) => to == "stores",
+                (Role::Holder, Form::Partition(_)) => true,
                 (role, form) => form.is_joint() && role != Role::Worker,
             };
             self.includes(entry) && entry.target.is_some() && !is_common && (is_own_lock || is_of_preset)
