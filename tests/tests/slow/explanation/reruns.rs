@@ -1,13 +1,12 @@
 //! Explanations and searches judge trials, which keep only a part of the trace. A trial must agree with the plain run.
 
-use std::path::Path;
-
-use fencepost_tests::documents::of_file;
+use fencepost_tests::documents::changed;
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{Facts, IncidentKind};
 use scenario::{Run, Trial, simulate};
 
 use super::drops::{Dropped, aimed_drops, drops};
+use crate::assessment::laws::DOCUMENTS;
 use crate::sampling::sample;
 
 fn incidents(facts: &Facts, before: SimTime) -> Vec<(SimTime, ProcessId, &IncidentKind)> {
@@ -31,11 +30,11 @@ fn a_trial_has_the_incidents_and_the_judgement_of_the_plain_run() {
 
 #[test]
 fn a_job_that_gets_no_answer_has_not_found_the_lock_taken() {
-    const CASE: &str = "cases/sidekiq-unique-jobs-killed-worker.toml";
+    let (_, case) =
+        DOCUMENTS.iter().find(|(name, _)| name == "cases/sidekiq-unique-jobs-killed-worker").unwrap();
     for kind in ["crash", "pause"] {
         let fault = format!("[{{ id = 'f', kind = '{kind}', on = 'n1', at = '10s', for = '2h' }}]");
-        let mut document = of_file(&Path::new(env!("CARGO_MANIFEST_DIR")).join(CASE));
-        document.set("fault", &fault).unwrap();
+        let document = changed(case.clone(), &[("fault", &fault)]);
         let run = simulate(&document.scenario().unwrap());
         assert!(run.facts.incidents.iter().all(|incident| !incident.what.is_skip()), "{kind}");
         assert_trial_agrees(kind, &run);

@@ -10,7 +10,6 @@ use crate::judge::facts::{
     Block, DeadlineBy, FaultTarget, IncidentKind, Loss, RowState, SentWrite, WriteKind,
 };
 use crate::judge::verdict::{Activity, Hold};
-use crate::world::topology::Group;
 
 /// Reason for which a run has not settled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -198,11 +197,11 @@ impl Assessor<'_> {
     }
 
     pub(crate) fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
-        self.activity.topology.group(Group::Workers).map(|member| member.process).zip(&self.scenario.worker)
+        self.activity.workers()
     }
 
     pub(crate) fn worker(&self, process: ProcessId) -> Option<&Worker> {
-        self.workers().find(|(of, _)| *of == process).map(|(_, worker)| worker)
+        self.activity.worker(process)
     }
 
     /// Returns true if a worker will do nothing more, or only polls for work that is done.

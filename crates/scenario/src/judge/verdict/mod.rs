@@ -9,7 +9,7 @@ pub(crate) mod verdict_number;
 mod waits;
 mod work;
 
-use document::model::{Scenario, Step, Worker};
+use document::model::{Scenario, Worker};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 pub(crate) use self::activity::{Absences, Period, absences, covered, without};
@@ -21,7 +21,7 @@ use self::times::{Times, times};
 pub(crate) use self::waits::{Awaited, Wait, waits, without_waits};
 pub(crate) use self::work::{UnfinishedJob, last_claim, unfinished_jobs};
 use crate::judge::facts::{Belief, Ending, Facts, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
-use crate::world::topology::Topology;
+use crate::world::topology::{Group, Topology};
 
 /// Numbers of the verdict. Beliefs and true states are counted separately.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -97,8 +97,12 @@ impl<'a> Activity<'a> {
         Self { workers: &scenario.worker, ..self }
     }
 
-    fn program_of(&self, worker: ProcessId) -> Option<&'a [Step]> {
-        self.workers.iter().find(|known| known.name == self.topology.name(worker))?.program.as_deref()
+    pub(crate) fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
+        self.topology.group(Group::Workers).map(|member| member.process).zip(self.workers)
+    }
+
+    pub(crate) fn worker(&self, process: ProcessId) -> Option<&Worker> {
+        self.workers().find(|(of, _)| *of == process).map(|(_, worker)| worker)
     }
 
     /// Returns true if the worker will do nothing more, even after the end of the simulation.

@@ -119,7 +119,9 @@ fn is_written_and_released(activity: &Activity<'_>, store: ProcessId) -> bool {
     let Some(newest) = facts.beliefs.iter().filter(|belief| belief.lock == *lock).rfind(has_claimed) else {
         return false;
     };
-    let Some(program) = activity.program_of(newest.worker) else { return false };
+    let Some(program) = activity.worker(newest.worker).and_then(|worker| worker.program.as_deref()) else {
+        return false;
+    };
 
     let mut written: Map<u32, ()> = Map::new();
     for write in accepted_from(newest.worker) {
