@@ -217,6 +217,21 @@ fn a_longer_run_shows_a_stuck_lock_only_if_its_cell_has_one() {
     }
 }
 
+/// The leaders' programs have no release, so a longer run ends with a worker that waits in vain.
+#[test]
+fn a_run_with_damage_ends_with_the_work_too() {
+    let document = document("leader-election-lost", &[]);
+    let answer = Answer::of(&document);
+    for row in &answer.table.rows {
+        let changes = answer.cell(row, PAUSE).changes.as_ref().unwrap();
+        let mut shown = FixCell::run(&document, changes).unwrap().scenario().unwrap();
+        let run = scenario::Trial::new(&shown).judge();
+        shown.duration = document.scenario().unwrap().duration;
+        let takeover = scenario::Trial::new(&shown).judge().longest_idle;
+        assert_eq!((run.assessment.is_unsafe, run.longest_idle), (true, takeover), "{:?}", answer.kinds(row));
+    }
+}
+
 #[test]
 fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
     let mut search = FixSearch::of(&document("redis", &[])).unwrap();

@@ -12,7 +12,7 @@ use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
 use crate::kit::labels::coverage::Covered;
 use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
-use crate::kit::shown_run::{end_of_work, lasting_until};
+use crate::kit::shown_run::{lasting_until, wait_after_work};
 use crate::questions::locks::{LockFault, Shown};
 
 /// The remedies of a [`FixSearch`](super::FixSearch) against faults. That of [`FixSearch::table`](super::FixSearch::table)
@@ -256,15 +256,17 @@ impl FixCell {
         remedy: &[ValueChange],
     ) -> Step<()> {
         if let Some(judged) = self.judged
-            && !matches!(self.mark(), Mark::Damage | Mark::NotDone | Mark::StuckLock)
+            && !matches!(self.mark(), Mark::NotDone | Mark::StuckLock)
             && !judged.ends_idle
             && judged.end > SimTime::ZERO + subject.scenario.duration.0
         {
-            let shown = || {
-                let changes = self.clone().finished(remedy, &subject.scenario).changes?;
+            let ending_at = |end_of_work| {
+                let cell = Self { end_of_work, ..self.clone() };
+                let changes = cell.finished(remedy, &subject.scenario).changes?;
                 Self::run(&subject.document, &changes)?.scenario().ok()
             };
-            self.end_of_work = end_of_work(runner, &shown, judged.longest_idle)?;
+            let wait = wait_after_work(runner, &ending_at, judged.longest_idle)?;
+            self.end_of_work = wait.filter(|wait| !wait.has_harm).map(|wait| wait.from);
         }
         Ok(())
     }

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use document::model::Scenario;
 use kernel::{SimTime, Span};
-use scenario::Judged;
 use serde_json::Value;
 
 use super::cell::{document_of, usual_size};
@@ -16,7 +14,7 @@ use crate::kit::cover::Steps;
 use crate::kit::labels::faults;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
-use crate::kit::shown_run::end_of_work;
+use crate::kit::shown_run::{WaitAfterWork, wait_after_work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey};
 use crate::kit::timed_fault::steps;
 use crate::kit::violation::{Harm, Sought};
@@ -134,10 +132,7 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         found.worst.badness.data = column.data(&survey);
     }
     if row.is_own() {
-        end_worst_with_work(runner, row, &mut found.worst)?;
-        if let Some(shorter) = ending_with_work(runner, row, &found.idlest)? {
-            found.idlest = shorter;
-        }
+        end_with_work(runner, row, &mut found)?;
     }
     Ok(Some(found))
 }
@@ -195,30 +190,23 @@ pub(super) fn claimed_starts(survey: &Survey, fault: LockFault) -> Steps {
     (from, steps(until).saturating_sub(1).max(from))
 }
 
-/// Returns the sample with a document that ends with the holder's work, if a longer one would look stuck.
-fn ending_with_work(runner: &mut Runner, row: &LockRow, sample: &Sample) -> Step<Option<Sample>> {
-    let end = end_of_work(runner, &|| scenario_of(row, sample), sample.badness.idle.length)?;
-    Ok(end.map(|end| Sample { end: steps(end), ..sample.clone() }))
+fn wait_in(runner: &mut Runner, row: &LockRow, sample: &Sample) -> Step<Option<WaitAfterWork>> {
+    let ending_at = |end: Option<Span>| {
+        let sample = Sample { end: end.map_or(sample.end, steps), ..sample.clone() };
+        document_of(row, &sample)?.scenario().ok()
+    };
+    wait_after_work(runner, &ending_at, sample.badness.idle.length)
 }
 
-/// Ends the worst run with the holder's work, unless its harm comes later. Its document then has a longer wait than the cell.
-fn end_worst_with_work(runner: &mut Runner, row: &LockRow, worst: &mut Sample) -> Step<()> {
-    let Some(shorter) = ending_with_work(runner, row, worst)? else { return Ok(()) };
-    if worst.badness.harm != Harm::None {
-        let whole = runner.judge(&|| scenario_of(row, worst))?;
-        let part = runner.judge(&|| scenario_of(row, &shorter))?;
-        let harm_of = |run: Judged| (run.assessment.is_unsafe, run.assessment.data, run.verdict.lost_acks);
-        if let Some(whole) = whole
-            && part.map(harm_of) != Some(harm_of(whole))
-        {
-            worst.badness.idle.length = rounded_up(whole.longest_idle);
-            return Ok(());
-        }
+/// Ends the runs of a cell with the holder's work, if longer ones would look stuck. The worst run must still show its harm.
+fn end_with_work(runner: &mut Runner, row: &LockRow, found: &mut Found) -> Step<()> {
+    match wait_in(runner, row, &found.worst)? {
+        Some(wait) if wait.has_harm => found.worst.badness.idle.length = rounded_up(wait.length),
+        Some(wait) => found.worst.end = steps(wait.from),
+        None => {}
     }
-    *worst = shorter;
+    if let Some(wait) = wait_in(runner, row, &found.idlest)? {
+        found.idlest.end = steps(wait.from);
+    }
     Ok(())
-}
-
-fn scenario_of(row: &LockRow, sample: &Sample) -> Option<Scenario> {
-    document_of(row, sample)?.scenario().ok()
 }
