@@ -76,6 +76,24 @@ fn assert_links_show_cells(table: &Table) {
     }
 }
 
+/// After SIGTERM, nobody works until the other worker's next poll. The presets' polls have a random part.
+#[test]
+fn an_idle_time_includes_the_longest_wait_for_a_poll() {
+    let story = fencepost_tests::documents::document("dynamodb", &[("network.delay", "188us")]);
+    let locks = [LockTable::OWN, "kubernetes", "redlock", "redis-replicated"];
+    for row in LockTable::new(&story, &locks, None).unwrap().rows {
+        let mut search = row.search(LockFault::Shutdown);
+        while !search.advance(u64::MAX) {}
+        let cell = search.result().unwrap();
+        let idle_after_sigterm = |millis| {
+            let fault = format!("[{{ id = 'f', kind = 'terminate', on = 'A', at = '{millis}ms' }}]");
+            idle(&fencepost_tests::documents::changed(row.document.clone(), &[("fault", &fault)]))
+        };
+        let longest = (10..5_700).step_by(37).map(idle_after_sigterm).max().unwrap();
+        assert!(longest <= cell.idle, "{}: {longest:?} in a run, {:?} in the cell", row.lock, cell.idle);
+    }
+}
+
 /// The holders' programs have no release, and end after their scenarios.
 #[test]
 fn links_end_with_work_that_outlasts_the_scenario() {

@@ -3,6 +3,8 @@
 //! Searches move a fault in whole steps. On a fast network, several inputs arrive within one step, such as the answer to a
 //! renewal and the end of the work before a write. Only a start between two steps then comes between them.
 
+use std::ops::Range;
+
 use kernel::{ProcessId, RecordKind, STEP_MICROS, SimTime, Span};
 use scenario::{Group, Run};
 
@@ -44,6 +46,16 @@ impl Inputs {
         let (at, next) = (at.as_micros(), self.next(at).map(SimTime::as_micros));
         let mut starts = UNITS.into_iter().map(|unit| (at / unit + 1) * unit);
         Span::from_micros(starts.find(|start| next.is_none_or(|next| *start <= next)).unwrap_or(at + 1))
+    }
+
+    /// Returns the times without an input that begin in this period, and are longer than a step.
+    pub(crate) fn silences(&self, period: Range<SimTime>) -> impl Iterator<Item = Range<Span>> {
+        let count_before = |at: SimTime| self.0.partition_point(|input| *input < at.as_micros());
+        let (first, end) = (count_before(period.start), count_before(period.end));
+        let pairs = self.0[first..].windows(2).take(end - first);
+        pairs
+            .filter(|pair| pair[1] - pair[0] > STEP_MICROS)
+            .map(|pair| Span::from_micros(pair[0])..Span::from_micros(pair[1]))
     }
 }
 

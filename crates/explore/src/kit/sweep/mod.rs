@@ -150,6 +150,13 @@ impl Sweep {
                 starts.retain(|start| after < start.at && start.at <= last);
                 range = (steps(after) + 1, steps(last).max(steps(after) + 1));
             }
+            if sought == Sought::LongestIdle
+                && entry.target.is_some()
+                && let Some(at) = survey.start_between_attempts(range)
+            {
+                let end_of_first_round = starts.partition_point(|start| start.round == 0);
+                starts.insert(end_of_first_round, Start { at, round: 0 });
+            }
             let cover = if entry.target.is_some() { Cover::new(range) } else { Cover { gaps: Vec::new() } };
             let parts = entry.parts(&survey.calm)?.into();
             Some((

@@ -1,5 +1,7 @@
 //! The starts of a fault: in the gaps between the moments of its target in the run without it.
 
+use std::ops::Range;
+
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
@@ -8,6 +10,7 @@ use scenario::facts::{Facts, Loss};
 use super::Survey;
 use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
 use crate::kit::catalogue::{Entry, Inputs, Role};
+use crate::kit::cover::Steps;
 use crate::kit::new_fault::Form;
 use crate::kit::timed_fault::{is_whole, span, steps};
 
@@ -78,6 +81,17 @@ impl Survey {
             (start.round, Some(start.at) != first, !before_writes.contains(&start.at))
         });
         all
+    }
+
+    /// Returns the start within these limits after which a waiting worker takes longest to ask for the lock again. No moment
+    /// marks it, because polls are none.
+    pub(super) fn start_between_attempts(&self, (first, last): Steps) -> Option<Span> {
+        let start_in = |silence: &Range<Span>| steps(silence.start) + 1;
+        let within =
+            self.between_attempts.iter().filter(|silence| (first..=last).contains(&start_in(silence)));
+        let first_of_longest =
+            within.rev().max_by_key(|silence| silence.end.saturating_sub(silence.start))?;
+        Some(span(start_in(first_of_longest)))
     }
 
     /// Returns the starts of round 0.

@@ -1,9 +1,11 @@
 //! The run of a document without the fault that is swept, and the faults that it allows.
 
+use std::ops::Range;
+
 use document::model::{Fault, Scenario, Worker};
 use document::{Document, FaultKey, Path, ValueChange, skip_invalid};
 use kernel::{ProcessId, SimTime, Span};
-use scenario::facts::Ending;
+use scenario::facts::{Ending, LockWait};
 use scenario::{Group, Judged, Trial, simulate};
 
 use super::ends::SHORTEST;
@@ -41,6 +43,8 @@ pub(crate) struct Survey {
     pub(super) usual_kinds: Vec<Kind>,
     /// For each process.
     pub(super) inputs: Vec<Inputs>,
+    /// The times in which a worker waits for a lock and neither asks for it nor gets an answer.
+    pub(super) between_attempts: Vec<Range<Span>>,
     /// For each process, the one that stands for it: of several equal workers that wait, the first.
     stand_ins: Vec<ProcessId>,
     /// The first holder, and the first worker with each other program.
@@ -98,6 +102,12 @@ impl Survey {
             Some(fault) => own_entries(&run, holder, &document, fault, &lengths),
             None => catalogue(&run, holder, &stand_ins, &lengths),
         };
+        let inputs: Vec<Inputs> =
+            run.topology.members.iter().map(|member| Inputs::of(&run, member.process)).collect();
+        let silences = |wait: &LockWait| {
+            inputs[wait.worker.index()].silences(wait.from..wait.until.unwrap_or(run.end()))
+        };
+        let between_attempts = run.facts.lock_waits.iter().flat_map(silences).collect();
         let mut survey = Self {
             is_granted: !settled.beliefs.is_empty() || run.scenario.locks().is_empty(),
             gets_work_done: gets_work_done(&run.scenario, &judged, &settled),
@@ -105,7 +115,8 @@ impl Survey {
             has_whole_job: !job.is_cut_short && run.stopped_at.is_none(),
             moments: Vec::new(),
             usual_kinds: Vec::new(),
-            inputs: run.topology.members.iter().map(|member| Inputs::of(&run, member.process)).collect(),
+            inputs,
+            between_attempts,
             doing_the_job: doing_the_job(&run.scenario, &workers, holder),
             resolution: SHORTEST,
             scenario: run.scenario.clone(),
