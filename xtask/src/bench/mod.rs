@@ -43,7 +43,7 @@ pub(crate) fn compare_drag(project: &Project, other: &Path) -> Result<()> {
 
 /// Runs the criterion benchmarks of the tests crate.
 fn native(project: &Project) -> Result<Values> {
-    log::line("Native benchmarks (criterion): 3 to 12 minutes after the build");
+    log::line("Native benchmarks (criterion): about 25 minutes after the build");
     let text = Program::new("cargo")
         .args(["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
         .args(["--bench", "fixes", "--features", "bench"])
