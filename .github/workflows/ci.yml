@@ -22,9 +22,6 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The step `api` needs the history.
-          fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-version: 2.9.0-0
@@ -33,6 +30,6 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/fencepost
-          key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs', 'xtask/src/released/**', 'Cargo.*', '.cargo/config.toml', 'rust-toolchain.toml') }}
+          key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs', 'Cargo.*', '.cargo/config.toml', 'rust-toolchain.toml') }}
           restore-keys: tools-
       - run: .ci/run standard

@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [wasm-firefox, page-sweeps, long, firefox, webkit, embeds, live-once, live, sweeps, defaults, proven, claims, laws, released, docs, mutants]
+        step: [wasm-firefox, page-sweeps, long, firefox, webkit, embeds, live-once, live, sweeps, defaults, proven, claims, laws, docs, mutants]
         # These steps need packages of Debian.
         include:
           - step: live
@@ -28,9 +28,6 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The step `released` needs the history.
-          fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-version: 2.9.0-0

@@ -16,7 +16,6 @@ mod page_comments;
 mod process;
 mod project;
 mod release;
-mod released;
 mod rules;
 mod scripts;
 mod serve;

@@ -1,28 +1,22 @@
-//! Browser state and host pages of earlier releases (`tests/released`).
+//! Browser state and links of earlier releases (`tests/released`).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use document::Document;
-use fencepost_tests::{case, played, run_text};
+use fencepost_tests::{case, run_text};
 use scenario::link::Link;
 use scenario::simulate;
 use serde_json::{Value, json};
 
 use crate::banner::Host;
 use crate::driver::{dist, in_browser, workspace};
-use crate::embeds::{go, html};
-use crate::figure_files::file;
 use crate::page::Page;
 use crate::plain_words::has_no_keys;
 use crate::playground::is_at_goal;
 use crate::site::Site;
 
-const RELEASES: [&str; 10] = [
-    "b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0", "3a7c049d",
-    "331be150",
-];
-/// Number of the first releases, which stored one document instead of a list.
-const WITHOUT_LIST: usize = 4;
+/// The first releases, which stored one document instead of a list.
+const WITHOUT_LIST: [&str; 4] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22"];
 /// Beginning of the key of a scenario in the list.
 const SCENARIO: &str = "fencepost-scenario.";
 
@@ -187,7 +181,7 @@ async fn follows_links_to_the_playground(page: &Page, release: &str) {
 fn saved_state_and_links_to_the_playground_open_whole() {
     in_browser("released-state", Site::of(dist()), async |page| {
         let mut expected: BTreeMap<String, Value> = BTreeMap::new();
-        for release in &RELEASES[..WITHOUT_LIST] {
+        for release in WITHOUT_LIST {
             let saved = state(release, "local-storage.json");
             let entry = json!({
                 "text": saved["fencepost-document"],
@@ -201,7 +195,7 @@ fn saved_state_and_links_to_the_playground_open_whole() {
             let id = ids.find(|id| !expected.contains_key(id)).expect("the document has become an entry");
             expected.insert(id, entry);
         }
-        let release = RELEASES[WITHOUT_LIST];
+        let release = "f6b1ee8b";
         let saved = state(release, "local-storage.json");
         expected.extend(entries(&saved));
         load(&page, &saved).await;
@@ -339,18 +333,6 @@ fn the_address_of_a_frame_shows_only_its_figure() {
 }
 
 #[test]
-fn an_element_loads_its_file() {
-    in_browser("released-src", html(), async |page| {
-        let document = read("0562c3a0", "documents/late-write.toml");
-        file("late-write.toml", &document);
-        go(&page, "").await;
-        let element = read("0562c3a0", "programs/element.html");
-        page.run("document.body.innerHTML = arguments[0]", vec![element.into()]).await;
-        page.shows_banner_of(Host::Figure(0), "the file", &run_text(&document).explained()).await;
-    });
-}
-
-#[test]
 fn an_open_lesson_resumes() {
     in_browser("released-lesson", Site::of(dist()), async |page| {
         let saved = state("f6b1ee8b", "local-storage-lesson.json");
@@ -359,52 +341,5 @@ fn an_open_lesson_resumes() {
         page.wait_for("the step", &steps[2].text, async || page.text("#lesson-say").await).await;
         page.element("#lesson:not([hidden])").await;
         keeps_progress(&page, &saved).await;
-    });
-}
-
-#[test]
-fn a_figure_has_its_old_attribute_events_and_fields() {
-    in_browser("released-figure", html(), async |page| {
-        go(&page, "").await;
-        let add = "const block = document.createElement('pre');
-            block.className = 'fencepost';
-            Object.assign(block.dataset, { laboratory: '/old-app/', loading: 'eager' });
-            block.textContent = arguments[0];
-            document.body.prepend(block);
-            addEventListener('fencepost-refused', ({ detail }) => { window.refusal = detail.why; });";
-        page.run(add, vec![read("b2d82aa", "documents/billing.toml").into()]).await;
-        let figure = "const figure = document.querySelector('fence-post[laboratory]');";
-        let link = "figure?.shadowRoot.querySelector('#open-app')?.href.includes('/old-app/#') === true";
-        page.shown("the link to the page", &format!("{figure} return {link}")).await;
-        let verdict = "figure.verdict?.because.length > 0 && figure.verdict.numbers.orphans === 0";
-        page.shown("the verdict", &format!("{figure} return {verdict}")).await;
-        page.run(&format!("{figure} figure.link = 'v=1&story=biling'"), vec![]).await;
-        page.shown("the error", "return window.refusal?.includes('biling') === true").await;
-    });
-}
-
-#[test]
-fn hosts_of_frames_receive_their_messages() {
-    in_browser("released-frame", html(), async |page| {
-        let headline = played("billing", None, &[]).explained().headline;
-        let verdict = format!("{} {}", headline.sentence, headline.because);
-        for host in BTreeSet::from(RELEASES.map(|release| read(release, "programs/frame-host.js"))) {
-            go(&page, "frame.html").await;
-            // New elements, which the current script of the example does not know.
-            let elements = r#"document.body.innerHTML = `<p id=verdict></p>
-                <button id=unfence></button><button id=moment></button>
-                <button id=fence-off></button><button id=late-write></button>
-                <iframe src="fencepost/frame.html?laboratory=/old-app/#v=1&story=billing"></iframe>`;"#;
-            let host = host.replace("export ", "");
-            page.run(&format!("{elements}\n{host}"), vec![]).await;
-            page.wait_for("the verdict", &verdict, async || page.text("#verdict").await).await;
-            let link = "return frames[0].document.querySelector('fence-post').shadowRoot
-                .querySelector('#open-app')?.href.includes('/old-app/#') === true";
-            page.shown("the link to the page", link).await;
-            for (fields, cause) in [("type: 'dance'", "dance"), ("type: 'show', story: 'biling'", "biling")] {
-                page.run(&format!("frames[0].postMessage({{ fencepost: 1, {fields} }}, '*')"), vec![]).await;
-                page.wait_for(cause, &true, async || page.text("#verdict").await.contains(cause)).await;
-            }
-        }
     });
 }

@@ -23,7 +23,6 @@ pub(crate) enum Tool {
     WasmPack,
     MdBook,
     Geckodriver,
-    SemverChecks,
 }
 
 impl Tool {
@@ -37,7 +36,7 @@ impl Tool {
     pub(crate) const SITE: [Self; 5] =
         [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk, Self::MdBook];
     /// All tools.
-    pub(crate) const ALL: [Self; 15] = [
+    pub(crate) const ALL: [Self; 14] = [
         Self::WasmTarget,
         Self::WasmOpt,
         Self::Axe,
@@ -52,7 +51,6 @@ impl Tool {
         Self::WasmPack,
         Self::MdBook,
         Self::Geckodriver,
-        Self::SemverChecks,
     ];
 
     pub(crate) fn name(self) -> &'static str {
@@ -69,7 +67,6 @@ impl Tool {
             Self::WasmPack => "wasm-pack",
             Self::MdBook => "mdBook",
             Self::Geckodriver => "geckodriver",
-            Self::SemverChecks => "cargo-semver-checks",
             Self::Eleventy => "Eleventy",
             Self::Linters => "linters",
         }
@@ -104,7 +101,7 @@ impl Tool {
             Self::Chromium | Self::Linters => 40,
             Self::Firefox | Self::WebKit => 75,
             Self::WasmBindgen | Self::WasmTestRunner => 120,
-            Self::Trunk | Self::SemverChecks => 200,
+            Self::Trunk => 200,
             Self::WasmPack => 60,
             Self::MdBook | Self::Geckodriver => 100,
             Self::Eleventy => 15,
@@ -126,7 +123,6 @@ impl Tool {
             Self::WasmPack => rust_tools::WASM_PACK.find(project),
             Self::MdBook => rust_tools::MDBOOK.find(project),
             Self::Geckodriver => rust_tools::GECKODRIVER.find(project),
-            Self::SemverChecks => rust_tools::SEMVER_CHECKS.find(project),
             Self::Eleventy => eleventy::find(project),
             Self::Linters => linters::find(project),
         }
@@ -146,7 +142,6 @@ impl Tool {
             Self::WasmPack => rust_tools::WASM_PACK.install(project, step),
             Self::MdBook => rust_tools::MDBOOK.install(project, step),
             Self::Geckodriver => rust_tools::GECKODRIVER.install(project, step),
-            Self::SemverChecks => rust_tools::SEMVER_CHECKS.install(project, step),
             Self::Eleventy => eleventy::install(project, step),
             Self::Linters => linters::install(project, step),
         }

@@ -117,21 +117,3 @@ pub(super) const GECKODRIVER: CargoTool = CargoTool {
     conda_checksum: Some("60cf809fd1aedcfe98ca558f032f756a03f0ab176e7960543c2f064645e8025a"),
     options: &["--locked"],
 };
-
-/// Must read the JSON of the rustdoc in `rust-toolchain.toml`.
-pub(super) const SEMVER_CHECKS: CargoTool = CargoTool {
-    package: "cargo-semver-checks",
-    version: "0.51.0",
-    programs: &["cargo-semver-checks"],
-    archives: Some(Archives {
-        url: "https://github.com/obi1kenobi/cargo-semver-checks/releases/download/v{version}/cargo-semver-checks-{target}.tar.gz",
-        checksums: &[
-            ("x86_64-unknown-linux-gnu", "cacadafaa5cd27ae6d05a74a103266917ebab4c5e43c898360e177d4fbf06a65"),
-            ("aarch64-unknown-linux-gnu", "58531fa492d237c71b97d113a6d2a36209d96105956569cd0406aa66226ac928"),
-            ("x86_64-apple-darwin", "542f9518fd5360f46c1027a6ac2c9e9ee7431518c42495346df84922a050ce5b"),
-            ("aarch64-apple-darwin", "3cec5da41eee9a3336d75ad43d1f30a5c9680818f4ba209024786f452cabab5b"),
-        ],
-    }),
-    conda_checksum: None,
-    options: &["--locked"],
-};

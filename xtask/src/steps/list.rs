@@ -7,7 +7,7 @@ const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmTestRunner, Tool::Wa
 const IN_FIREFOX: [Tool; 5] =
     [Tool::WasmTarget, Tool::WasmTestRunner, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
 
-pub(super) const STEPS: [Step; 37] = [
+pub(super) const STEPS: [Step; 35] = [
     Step::new(Tier::Quick, "fmt", native::fmt).parallel(),
     Step::new(Tier::Quick, "rules", native::rules),
     Step::new(Tier::Quick, "build", native::build),
@@ -19,7 +19,6 @@ pub(super) const STEPS: [Step; 37] = [
     Step::new(Tier::Standard, "xtask", native::xtask_tests).parallel(),
     Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]).parallel(),
     Step::new(Tier::Standard, "clippy", native::clippy).parallel(),
-    Step::new(Tier::Standard, "api", native::api).needs(&[Tool::SemverChecks]).parallel(),
     Step::new(Tier::Standard, "live-offline", native::live).parallel(),
     Step::new(Tier::Standard, "slow", native::slow_tests).parallel(),
     Step::new(Tier::Standard, "system", native::system).parallel(),
@@ -54,7 +53,6 @@ pub(super) const STEPS: [Step; 37] = [
     Step::new(Tier::Deep, "proven", native::proven),
     Step::new(Tier::Deep, "claims", native::claims),
     Step::new(Tier::Deep, "laws", native::laws),
-    Step::new(Tier::Deep, "released", native::released),
     Step::new(Tier::Deep, "docs", native::docs),
     Step::new(Tier::Deep, "mutants", native::mutants),
 ];

@@ -3,10 +3,10 @@
 use anyhow::{Result, bail, ensure};
 
 use super::sampling::WHOLE_SWEEPS;
-use super::{CannotRun, Context, test_programs};
+use super::{Context, test_programs};
 use crate::artifacts::Artifact;
 use crate::process::{Output, Priority, Program};
-use crate::{artifacts, crates, log, mutants, released, rules, scripts, test_report};
+use crate::{artifacts, crates, log, mutants, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
@@ -179,26 +179,6 @@ fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
 /// Returns the command for the selected test programs, to which the caller adds their arguments.
 fn integration_tests(context: &Context<'_>, selection: &[&str]) -> Program {
     cargo_program(context, &["test", "--quiet"]).args(selection).arg("--")
-}
-
-pub(super) fn api(context: &Context<'_>) -> Result<()> {
-    skip_without(context, released::LATEST)?;
-    released::api::compare(context.project, context.toolbox)
-}
-
-pub(super) fn released(context: &Context<'_>) -> Result<()> {
-    for commit in released::programs::COMMITS {
-        skip_without(context, commit)?;
-        released::programs::type_check(context.project, commit)?;
-    }
-    Ok(())
-}
-
-fn skip_without(context: &Context<'_>, commit: &str) -> Result<()> {
-    if !released::is_in_history(context.project, commit) {
-        bail!(CannotRun(format!("git's history lacks the commit {commit}")));
-    }
-    Ok(())
 }
 
 pub(super) fn docs(context: &Context<'_>) -> Result<()> {

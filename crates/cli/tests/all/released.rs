@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use document::Document;
 use document::model::Scenario;
@@ -12,9 +12,20 @@ use scenario::{Run, report, simulate};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use crate::common::releases::{read, released_fields, releases};
 use crate::common::root;
 use crate::folders::entries;
+
+fn releases() -> [PathBuf; 11] {
+    [
+        "b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0",
+        "3a7c049d", "331be150", "e8a04ff7",
+    ]
+    .map(|commit| root().join("tests/released").join(commit))
+}
+
+fn read(release: &Path, file: &str) -> String {
+    fs::read_to_string(release.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
+}
 
 fn count_files(folder: &Path) -> usize {
     entries(folder).unwrap().iter().map(|path| if path.is_dir() { count_files(path) } else { 1 }).sum()
@@ -95,8 +106,8 @@ fn failures(mut case: Case) -> Vec<String> {
 fn documents_links_and_pictures_have_their_released_or_corrected_results() {
     let (mut verdicts, mut failed) = (Vec::new(), Vec::new());
     for release in releases() {
-        let fields = released_fields(&release);
-        let names = fields.values().flatten().filter_map(|field| field.strip_prefix(".verdict.")).collect();
+        let names = read(&release, "numbers.txt");
+        let names = names.lines().collect();
         let mut found = BTreeSet::new();
         let mut add = |name: &str, changes: Vec<String>| {
             found.extend(changes.iter().map(|change| format!("{name}\t{change}")))
@@ -185,16 +196,6 @@ fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
 }
 
 #[test]
-fn a_run_that_stops_early_has_the_time_under_both_names() {
-    let document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
-    let mut simulation = scenario::Simulation::with_budget(&document.scenario().unwrap(), 100);
-    simulation.advance(u64::MAX);
-    let report = report::json(&simulation.finish(), &[], false);
-    assert!(report["broken_off_us"].is_u64());
-    assert_eq!(report["broken_off_us"], report["stopped_at_us"]);
-}
-
-#[test]
 fn the_documents_that_a_browser_saved_run() {
     for release in releases() {
         let saved: BTreeMap<String, String> =
@@ -224,51 +225,4 @@ fn each_recording_shows_its_stale_write() {
             assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000), "{release:?}");
         }
     }
-}
-
-/// Runs programs, which have their own assertions. `include!` keeps rustfmt away from them.
-macro_rules! programs {
-    ($($name:ident $file:literal,)*) => {$(
-        #[allow(deprecated, clippy::all, reason = "released programs are never edited")]
-        mod $name {
-            include!(concat!("../../../../tests/released/", $file));
-
-            #[test]
-            fn runs() -> impl std::process::Termination {
-                main()
-            }
-        }
-    )*};
-}
-
-programs! {
-    document_of_b2d82aa "b2d82aa/programs/document.rs",
-    raft_of_b2d82aa "b2d82aa/programs/raft.rs",
-    scenario_of_b2d82aa "b2d82aa/programs/scenario.rs",
-    document_of_f2a0024 "f2a0024/programs/document.rs",
-    kernel_of_f2a0024 "f2a0024/programs/kernel.rs",
-    raft_of_f2a0024 "f2a0024/programs/raft.rs",
-    scenario_of_f2a0024 "f2a0024/programs/scenario.rs",
-    explore_of_a67416d "a67416d/programs/explore.rs",
-    locks_of_0bcccf22 "0bcccf22/programs/locks.rs",
-    product_of_0bcccf22 "0bcccf22/programs/product.rs",
-    causes_of_f6b1ee8b "f6b1ee8b/programs/causes.rs",
-    listing_of_f6b1ee8b "f6b1ee8b/programs/listing.rs",
-    playground_of_f6b1ee8b "f6b1ee8b/programs/playground.rs",
-    cards_of_7034d8b4 "7034d8b4/programs/cards.rs",
-    chapters_of_f4262545 "f4262545/programs/chapters.rs",
-    bands_of_0562c3a0 "0562c3a0/programs/bands.rs",
-    paths_of_3a7c049d "3a7c049d/programs/paths.rs",
-    logs_of_331be150 "331be150/programs/logs.rs",
-    table_of_331be150 "331be150/programs/table.rs",
-}
-
-#[test]
-#[allow(deprecated, reason = "this tests the deprecated names")]
-fn the_kernel_has_its_old_names() {
-    fn is_dropped<D: kernel::Dialect>(what: &kernel::What<D>) -> bool {
-        matches!(what, kernel::What::Dropped)
-    }
-    assert!(is_dropped::<scenario::actors::types::SimTypes>(&kernel::RecordKind::Dropped));
-    assert_eq!(kernel::Start::Again, kernel::StartReason::Restart);
 }

@@ -1,6 +1,5 @@
 //! Runs the `fencepost` program as a subprocess.
 
-pub(crate) mod releases;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

@@ -12,7 +12,6 @@ mod fixes;
 mod odds;
 #[cfg(feature = "png")]
 mod png;
-mod released;
 mod search;
 mod shards;
 mod summary;
