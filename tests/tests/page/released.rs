@@ -318,6 +318,20 @@ fn the_chapters_keep_their_progress_by_name() {
     });
 }
 
+/// The state is that of one visit that edited a story with regions and two scenarios with presets. One has an invalid draft.
+#[test]
+fn scenarios_with_regions_and_presets_open_whole() {
+    in_browser("released-presets", Site::of(dist()), async |page| {
+        let saved = state("e8a04ff7", "local-storage.json");
+        let entries = entries(&saved);
+        load(&page, &saved).await;
+        shows_entry(&page, &entries[&saved["fencepost-start"]]).await;
+        for (id, entry) in &entries {
+            opens_whole(&page, id, entry).await;
+        }
+    });
+}
+
 #[test]
 fn the_address_of_a_frame_shows_only_its_figure() {
     in_browser("released-figure-link", Site::of(dist()), async |page| {
