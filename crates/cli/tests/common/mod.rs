@@ -1,6 +1,5 @@
 //! Runs the `fencepost` program as a subprocess.
 
-
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
