@@ -48,6 +48,9 @@ pub(crate) struct Args {
     /// Private key (PEM) of the client certificate
     #[arg(long, value_name = "FILE", requires = "cert")]
     pub(crate) key: Option<PathBuf>,
+    /// Let all users of this machine use the client certificate during the run, through its ports on 127.0.0.1
+    #[arg(long)]
+    pub(crate) share_cert: bool,
     /// Text that your library puts before the name of a lock, for example mutex: [default: searched for]
     #[arg(long, value_name = "TEXT")]
     pub(crate) key_prefix: Option<String>,

@@ -27,7 +27,10 @@ pub(super) fn add(
         } else {
             "--endpoint".into()
         };
-        let endpoint = Endpoint::parse(url, &files, &environment).context(option.clone())?;
+        let mut endpoint = Endpoint::parse(url, &files, &environment).context(option.clone())?;
+        if !args.share_cert {
+            endpoint.keep_certificate_private().context(option.clone())?;
+        }
         let name = endpoint.protocol().name();
         let place = match endpoint.protocol() {
             Protocol::Postgres => &mut setup.database,

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
+use super::port::Users;
 use crate::machine::secrets::encoded;
 
 /// Protocol of a server.
@@ -39,12 +40,23 @@ pub(crate) struct Address {
     /// Path of the URL with its first `/`, such as the name of a database; can be empty.
     pub(crate) path: String,
     pub(crate) parameters: Vec<(String, String)>,
+    /// Users who may connect to the ports of this program that lead to the server.
+    pub(crate) users: Users,
 }
 
 impl Address {
     pub(crate) fn new(protocol: Protocol, server: String) -> Self {
         let (user, password, path, parameters) = (None, None, String::new(), Vec::new());
-        Self { protocol, server, user, password, is_from_environment: false, path, parameters }
+        Self {
+            protocol,
+            server,
+            user,
+            password,
+            is_from_environment: false,
+            path,
+            parameters,
+            users: Users::All,
+        }
     }
 
     /// Returns the same address by way of a proxy.

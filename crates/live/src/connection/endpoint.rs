@@ -1,12 +1,14 @@
 //! A running server that `--endpoint` names. No error repeats the URL, because it can contain a password.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, Error, Result, anyhow, bail, ensure};
 use url::Url;
 
 use super::address::{Address, Protocol};
-use super::tls::{Check, Files, Tls};
+use super::port::Users;
+use super::tls::{Check, Files, Plain, Tls};
 use super::tunnel::{self, Failure};
 use crate::machine::secrets::{self, decoded};
 
@@ -66,6 +68,14 @@ impl Endpoint {
 
     pub(crate) fn has_tls(&self) -> bool {
         self.tls.is_some()
+    }
+
+    /// Keeps other users of this machine from the client certificate, if there is one.
+    pub(crate) fn keep_certificate_private(&mut self) -> Result<()> {
+        if self.tls.as_ref().is_some_and(Tls::has_client_certificate) {
+            self.address.users = Users::own()?;
+        }
+        Ok(())
     }
 
     /// Returns an address at which the server answers without TLS.
@@ -139,7 +149,13 @@ fn credentials(address: &mut Address, environment: Environment<'_>) {
     }
 }
 
-/// Reads the settings for TLS as libpq does, and replaces them with those for the way to the tunnel.
+fn is_this_machine(host: &str) -> bool {
+    host.eq_ignore_ascii_case("localhost")
+        || host.parse::<IpAddr>().is_ok_and(|ip| ip.to_canonical().is_loopback())
+}
+
+/// Reads the settings for TLS as libpq does, and replaces them with those for the way to the tunnel. Only the default
+/// of `sslmode` differs: that of libpq lets anyone on the way to the server read the connection.
 fn postgres_tls(
     host: &str,
     address: &mut Address,
@@ -155,6 +171,7 @@ fn postgres_tls(
     );
     let (mode, root) = (setting("sslmode"), setting("sslrootcert").filter(|root| !root.is_empty()));
     let is_system = root.as_deref() == Some("system");
+    let is_trusted = is_this_machine(host) && root.is_none() && files.cacert.is_none();
     let usual =
         || Some(PathBuf::from(environment("HOME")?).join(ROOT_CERTIFICATE)).filter(|file| file.exists());
     let cacert =
@@ -162,20 +179,26 @@ fn postgres_tls(
     let files =
         Files { cacert, cert: setting("sslcert").map(Into::into), key: setting("sslkey").map(Into::into) };
     address.parameters.push(("sslmode".to_owned(), "disable".to_owned()));
-    let check = match mode.as_deref().unwrap_or(if is_system { "verify-full" } else { "prefer" }) {
+    let mode = mode.as_deref().unwrap_or(if is_trusted { "prefer" } else { "verify-full" });
+    let check = match mode {
         "disable" => return Ok(None),
-        "allow" | "prefer" => return Ok(Some(Tls::new(host, Check::Nothing, &files)?.optional())),
-        "require" if files.cacert.is_none() && !is_system => Check::Nothing,
+        "allow" | "prefer" | "require" if files.cacert.is_none() && !is_system => Check::Nothing,
         // With the issuers of the system and no check of the name, any public certificate would pass.
         "verify-ca" if files.cacert.is_none() && !is_system => bail!(
             "sslmode=verify-ca needs a root certificate, and ~/{ROOT_CERTIFICATE} does not exist; name one with \
              sslrootcert or --cacert, or use sslmode=verify-full for the issuers of the system"
         ),
-        "require" | "verify-ca" if !is_system => Check::Issuer,
+        "allow" | "prefer" if is_system => bail!("sslrootcert=system needs sslmode=verify-full"),
+        "allow" | "prefer" | "require" | "verify-ca" if !is_system => Check::Issuer,
         "require" | "verify-ca" | "verify-full" => Check::IssuerAndName,
         _ => bail!("sslmode: expected disable, allow, prefer, require, verify-ca or verify-full"),
     };
-    Tls::new(host, check, &files).map(Some)
+    let plain = match mode {
+        "allow" => Plain::First,
+        "prefer" => Plain::Second,
+        _ => Plain::Never,
+    };
+    Ok(Some(Tls::new(host, check, &files)?.or_plain(plain)))
 }
 
 #[cfg(test)]
@@ -212,6 +235,24 @@ mod tests {
         assert_eq!(login("http://etcd", &[("ETCDCTL_USER", "me"), ("ETCDCTL_PASSWORD", "one")]), "me one");
         assert_eq!(login("http://you:t%40o@etcd", &[("ETCDCTL_USER", "me:one")]), "you t@o");
         assert_eq!(login("postgres://db/x?user=you&password=two", &[("PGPASSWORD", "one")]), "you two");
+    }
+
+    #[test]
+    fn only_this_machine_or_sslmode_allows_plain_text() {
+        let plain = |url: &str, variables| parse(url, variables).unwrap().tls.unwrap().plain;
+        for host in ["db", "192.0.2.1", "[2001:db8::1]", "localhost.example.org", "127.0.0.1.example.org"] {
+            assert_eq!(plain(&format!("postgres://{host}/x"), &[]), Plain::Never, "{host}");
+        }
+        for host in ["localhost", "127.0.0.1", "127.0.1.1", "[::1]"] {
+            assert_eq!(plain(&format!("postgres://{host}/x"), &[]), Plain::Second, "{host}");
+            assert_eq!(
+                plain(&format!("postgres://{host}/x?sslrootcert=system"), &[]),
+                Plain::Never,
+                "{host}"
+            );
+        }
+        assert_eq!(plain("postgres://db/x", &[("PGSSLMODE", "prefer")]), Plain::Second);
+        assert_eq!(plain("postgres://db/x?sslmode=allow", &[]), Plain::First);
     }
 
     #[test]

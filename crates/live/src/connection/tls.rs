@@ -38,13 +38,21 @@ pub(super) enum Check {
     IssuerAndName,
 }
 
+/// When to connect without TLS. Only PostgreSQL's `sslmode` can allow that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Plain {
+    Never,
+    /// If TLS fails.
+    Second,
+    First,
+}
+
 /// TLS for one server.
 #[derive(Clone)]
 pub(super) struct Tls {
     config: ClientConfig,
     name: ServerName<'static>,
-    /// True if a server that offers no TLS is used without it.
-    pub(super) is_optional: bool,
+    pub(super) plain: Plain,
 }
 
 impl Tls {
@@ -76,11 +84,15 @@ impl Tls {
             }
         };
         let name = ServerName::try_from(host.to_owned()).context("the name of the host is invalid")?;
-        Ok(Self { config, name, is_optional: false })
+        Ok(Self { config, name, plain: Plain::Never })
     }
 
-    pub(super) fn optional(self) -> Self {
-        Self { is_optional: true, ..self }
+    pub(super) fn or_plain(self, plain: Plain) -> Self {
+        Self { plain, ..self }
+    }
+
+    pub(super) fn has_client_certificate(&self) -> bool {
+        self.config.client_auth_cert_resolver.has_certs()
     }
 
     /// Makes the handshake. `protocol` is the name for ALPN.

@@ -8,55 +8,85 @@ use std::rc::Rc;
 
 use anyhow::{Context as _, Error, Result, ensure};
 use tokio::io::{AsyncRead, AsyncWrite, copy_bidirectional};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 
 use super::address::{Address, Protocol};
+use super::port::listen;
 use super::postgres_start;
-use super::tls::Tls;
+use super::tls::{Plain, Tls};
 
 /// Reason for which the last connection to the server failed.
 pub(super) type Failure = Rc<Cell<Option<Error>>>;
 
+/// A connection with or without TLS.
+trait Stream: AsyncRead + AsyncWrite + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Unpin> Stream for T {}
+
 /// Opens a tunnel, and returns the server's address by way of it.
 pub(super) async fn open(address: &Address, tls: Tls, failure: Failure) -> Result<Address> {
-    let listener = TcpListener::bind("127.0.0.1:0").await?;
-    let (local, to) = (address.at(listener.local_addr()?), Rc::new((address.clone(), tls, failure)));
-    tokio::task::spawn_local(async move {
-        while let Ok((mut client, _)) = listener.accept().await {
-            let to = to.clone();
-            tokio::task::spawn_local(async move {
-                let (address, tls, failure) = &*to;
-                failure.set(connect(&mut client, address, tls).await.err());
-            });
-        }
-    });
-    Ok(local)
+    let to = Rc::new((address.clone(), tls, failure));
+    let serve = async move |mut client: TcpStream| {
+        let (address, tls, failure) = &*to;
+        failure.set(connect(&mut client, address, tls).await.err());
+    };
+    Ok(address.at(listen(address.users, serve).await?))
 }
 
 async fn connect(client: &mut TcpStream, address: &Address, tls: &Tls) -> Result<()> {
-    let mut server = TcpStream::connect(&address.server).await.context("cannot connect")?;
-    let _ = (client.set_nodelay(true), server.set_nodelay(true));
-    match address.protocol {
-        Protocol::Etcd => {
-            // gRPC starts with the preface of HTTP/2, "PRI".
-            let mut first = [0; 2];
-            client.peek(&mut first).await?;
-            let version: &[u8] = if first == *b"PR" { b"h2" } else { b"http/1.1" };
-            copy(client, tls.connect(server, Some(version)).await?).await
-        }
-        Protocol::Postgres if postgres_start::offers_tls(&mut server).await? => {
-            let mut server = tls.connect(server, None).await?;
-            match postgres_start::pass_on(client, &mut server).await {
-                Ok(()) => copy(client, server).await,
-                Err(error) => of_tls(error),
-            }
-        }
-        Protocol::Postgres => {
-            ensure!(tls.is_optional, "the server offers no TLS, which `sslmode` requires");
-            copy(client, server).await
-        }
-        Protocol::Redis | Protocol::ZooKeeper => copy(client, tls.connect(server, None).await?).await,
+    let _ = client.set_nodelay(true);
+    if address.protocol == Protocol::Postgres {
+        return connect_to_postgres(client, address, tls).await;
     }
+    let server = dial(address).await?;
+    let version: Option<&[u8]> = if address.protocol == Protocol::Etcd {
+        // gRPC starts with the preface of HTTP/2, "PRI".
+        let mut first = [0; 2];
+        client.peek(&mut first).await?;
+        Some(if first == *b"PR" { b"h2" } else { b"http/1.1" })
+    } else {
+        None
+    };
+    copy(client, tls.connect(server, version).await?).await
+}
+
+async fn dial(address: &Address) -> Result<TcpStream> {
+    let server = TcpStream::connect(&address.server).await.context("cannot connect")?;
+    let _ = server.set_nodelay(true);
+    Ok(server)
+}
+
+/// Tries TLS and plain text in the order of `sslmode`, until the server does not refuse the connection.
+async fn connect_to_postgres(client: &mut TcpStream, address: &Address, tls: &Tls) -> Result<()> {
+    let Ok(first) = postgres_start::first_message(client).await else { return Ok(()) };
+    let attempt = async |with_tls: bool| -> Result<_> {
+        let mut server = dial(address).await?;
+        let mut server: Box<dyn Stream> = if with_tls {
+            ensure!(
+                postgres_start::offers_tls(&mut server).await?,
+                "the server offers no TLS; to connect without it, add sslmode=disable to the URL"
+            );
+            Box::new(tls.connect(server, None).await?)
+        } else {
+            Box::new(server)
+        };
+        match postgres_start::answer_to(&first, &mut server).await {
+            Ok(answer) => Ok((server, answer)),
+            Err(error) => of_tls(error).and(Err(Error::msg("the connection has ended before the login"))),
+        }
+    };
+    let mut result = attempt(tls.plain != Plain::First).await;
+    if tls.plain != Plain::Never && !result.as_ref().is_ok_and(|(_, answer)| !answer.is_error) {
+        // If both fail, an answer of the server says more than a missing one.
+        result = match (result, attempt(tls.plain == Plain::First).await) {
+            (earlier, Ok(later)) if earlier.is_err() || !later.1.is_error => Ok(later),
+            (earlier, _) => earlier,
+        };
+    }
+    let (server, answer) = result?;
+    if answer.pass_on(client).await.is_err() {
+        return Ok(());
+    }
+    copy(client, server).await
 }
 
 async fn copy(client: &mut TcpStream, mut server: impl AsyncRead + AsyncWrite + Unpin) -> Result<()> {

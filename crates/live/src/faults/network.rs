@@ -40,7 +40,7 @@ impl Network {
         let server = server.unwrap_or(client);
         let link = |from, to| self.now[&(from, to)].subscribe();
         let links = Links { there: link(client, server), back: link(server, client) };
-        Ok(address.at(proxy::open(&address.server, links).await?))
+        Ok(address.at(proxy::open(&address.server, address.users, links).await?))
     }
 
     /// Applies the faults that are active now.

@@ -6,10 +6,12 @@ use std::time::Duration;
 use anyhow::Result;
 use kernel::LinkSpec;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
+
+use crate::connection::{Users, listen};
 
 /// State of the link from one host to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -63,15 +65,9 @@ pub(crate) struct Links {
 
 /// Opens a proxy, and returns its address. It connects to the first of the `servers` that listens; commas
 /// separate them.
-pub(super) async fn open(servers: &str, links: Links) -> Result<SocketAddr> {
-    let listener = TcpListener::bind("127.0.0.1:0").await?;
-    let (address, servers) = (listener.local_addr()?, servers.to_owned());
-    tokio::task::spawn_local(async move {
-        while let Ok((client, _)) = listener.accept().await {
-            tokio::task::spawn_local(connect(client, servers.clone(), links.clone()));
-        }
-    });
-    Ok(address)
+pub(super) async fn open(servers: &str, users: Users, links: Links) -> Result<SocketAddr> {
+    let servers = servers.to_owned();
+    listen(users, async move |client| connect(client, servers.clone(), links.clone()).await).await
 }
 
 async fn connect_to_any(servers: &str) -> Option<TcpStream> {
@@ -150,6 +146,7 @@ async fn pump(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, link: watch::Rece
 #[cfg(test)]
 #[allow(clippy::disallowed_methods, reason = "real connections need real time")]
 mod tests {
+    use tokio::net::TcpListener;
     use tokio::task::LocalSet;
     use tokio::time::timeout;
 
@@ -185,7 +182,7 @@ mod tests {
         LocalSet::new().block_on(&runtime, async {
             let (there, back) = (watch::Sender::new(Link::default()), watch::Sender::new(Link::default()));
             let links = Links { there: there.subscribe(), back: back.subscribe() };
-            let address = open(&echo().await, links).await.unwrap();
+            let address = open(&echo().await, Users::All, links).await.unwrap();
             let mut stream = TcpStream::connect(&address).await.unwrap();
             assert_eq!(asks(&mut stream, 1).await.unwrap(), 1);
 

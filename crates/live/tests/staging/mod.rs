@@ -3,7 +3,7 @@
 mod servers;
 
 use self::servers::{IN_URL, PASSWORD, Staging};
-use crate::{Live, etcd_worker, redis_worker, with_workers};
+use crate::{Live, etcd_worker, program, redis_worker, with_workers, worker_file};
 
 /// Everything that a user or a run has created in the database.
 const OBJECTS: &str = "SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384) \
@@ -23,6 +23,12 @@ fn refuses(arguments: &[&str], variables: &[(&str, &str)], cause: &str) {
     let live = secret(with_workers(["", ""], arguments, variables));
     live.exits(2).says(cause);
     assert!(!live.text.contains("Warning"), "{}", live.text);
+}
+
+/// The run ends before its pause, and leaves a busy machine enough time for a grant.
+fn short_run(arguments: &[&str], variables: &[(&str, &str)]) -> Live {
+    let arguments = [&["--on=postgres-row", "--until=2s", "--set=fault.f.at=3s"], arguments].concat();
+    secret(with_workers(["", ""], &arguments, variables))
 }
 
 #[test]
@@ -96,6 +102,62 @@ fn sslmode_means_what_it_means_for_psql() {
     run(&endpoint, &variables).exits(0);
     refuses(&[&url("localhost", "")], &[], "set PGPASSWORD");
     refuses(&[&url("localhost", "")], &[("PGPASSWORD", "zebra-wrong")], "password authentication failed");
+}
+
+#[test]
+fn without_sslmode_only_this_machine_is_trusted_unchecked() {
+    let mut staging = Staging::new();
+    let port = staging.postgres();
+    let without_tls = staging.pgbouncer(port, "options");
+    let url = |host, port| format!("--endpoint=postgres://postgres@{host}:{port}/postgres");
+    let [own, other] = ["own.pem", "ca.pem"].map(|file| format!("--cacert={}", staging.file(file)));
+    let variables = [("PGPASSWORD", PASSWORD)];
+    // 0.0.0.0 reaches the servers of this test, but is no loopback address.
+    refuses(&[&url("0.0.0.0", port)], &variables, "is not trusted");
+    refuses(&[&url("0.0.0.0", port), &own], &variables, "not valid for name");
+    refuses(&[&url("0.0.0.0", without_tls)], &variables, "offers no TLS");
+    refuses(&[&url("localhost", port), &other], &variables, "is not trusted");
+    refuses(&[&url("localhost", without_tls), &own], &variables, "offers no TLS");
+    short_run(&[&url("localhost", port), &own], &variables).exits(0);
+    short_run(&[&format!("{}?sslmode=prefer", url("0.0.0.0", without_tls))], &variables).exits(0);
+}
+
+#[test]
+fn allow_and_prefer_try_both_ways_as_psql_does() {
+    let mut staging = Staging::new();
+    let variables = [("PGPASSWORD", PASSWORD)];
+    let other = format!("sslrootcert={}", staging.file("ca.pem"));
+    for rule in ["hostssl", "hostnossl"] {
+        let port = staging.postgres_for(rule);
+        for settings in
+            ["sslmode=allow", "sslmode=prefer", "sslmode=require", &format!("sslmode=prefer&{other}")]
+        {
+            let url = format!("postgres://postgres@localhost:{port}/postgres?{settings}");
+            let of_psql = staging.shell(&format!("psql '{url}' -XAtc 'SELECT 0' || echo 2"));
+            short_run(&[&format!("--endpoint={url}")], &variables).exits(of_psql.parse().unwrap());
+        }
+    }
+}
+
+#[test]
+fn the_client_certificate_is_lent_to_no_other_user() {
+    if !nix::unistd::geteuid().is_root() {
+        return eprintln!("Skipped: only root can connect as another user");
+    }
+    let mut staging = Staging::new();
+    let lock = format!("--endpoint=rediss://localhost:{}", staging.redis());
+    let [cacert, cert, key] = [("cacert", "ca.pem"), ("cert", "client.pem"), ("key", "client.key")]
+        .map(|(option, file)| format!("--{option}={}", staging.file(file)));
+    let answers = staging.file("answers");
+    let worker = format!("{} '{}' '{answers}'", program("python3"), worker_file("other_user.py"));
+    for (option, expected) in
+        [(None, "own served\nother refused\n"), (Some("--share-cert"), "own served\nother served\n")]
+    {
+        let arguments: Vec<&str> =
+            [&lock, &cacert, &cert, &key].map(String::as_str).into_iter().chain(option).collect();
+        let live = with_workers([&worker, ""], &arguments, &[("REDISCLI_AUTH", PASSWORD)]);
+        assert_eq!(std::fs::read_to_string(&answers).expect(&live.text), expected);
+    }
 }
 
 /// A is `etcdctl` with gRPC, B a built-in worker. The tokens expire during the run.

@@ -122,13 +122,19 @@ impl Staging {
 
     /// Starts a server that accepts only TLS, with the self-signed certificate.
     pub(super) fn postgres(&mut self) -> u16 {
+        self.postgres_for("hostssl")
+    }
+
+    /// Starts a server that offers TLS, and accepts the connections of this type in `pg_hba.conf`.
+    pub(super) fn postgres_for(&mut self, rule: &str) -> u16 {
         let files = [
             format!("--ssl-cert-file={}", self.file("own.pem")),
             format!("--ssl-key-file={}", self.file("own.key")),
         ];
         let port = self.start(|address, folder| {
             servers::postgres::create(&postgres_programs(), folder, Some(PASSWORD)).unwrap();
-            fs::write(folder.join("data/pg_hba.conf"), "hostssl all all all scram-sha-256\n").unwrap();
+            fs::write(folder.join("data/pg_hba.conf"), format!("{rule} all all all scram-sha-256\n"))
+                .unwrap();
             servers::postgres::server("PostgreSQL", &postgres_programs(), address, folder)
                 .args(["--ssl=on"])
                 .args(files)
