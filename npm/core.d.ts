@@ -1029,15 +1029,25 @@ export interface Import {
   document: string;
   /** The answer in words. */
   sentences: string[];
-  /**
-   * True if the simulation has each holder, promotion, pause and loss of the log, and no line contradicts it. Null if the
-   * log shows no incident, and the simulation lacks nothing.
-   */
+  /** True if there are no `differences`. Null if there are none, and the log shows no incident. */
   reproduced: boolean | null;
-  /** A line that contradicts the simulation, or whose event the simulation lacks. */
+  /** The event of the first of the `differences`. */
   contradiction?: Observed | null;
+  /** Facts of the log that the simulation contradicts, and then those that it lacks. */
+  differences: Difference[];
   /** The inputs, in their order. */
   inputs?: ImportedInput[];
+}
+
+/** A fact that a line shows, and that has another value in the run. */
+export interface Difference {
+  /** Event of the line. The fact is about its party and its time. */
+  event: Observed;
+  fact: LoggedFact;
+  /** A party, a time of day, a length in milliseconds, or whether the fact is true. Null: no such party or event. */
+  logged: string | number | boolean | null;
+  /** The value in the run. */
+  simulated: string | number | boolean | null;
 }
 
 /** An input, and the use that was made of it. */
@@ -1047,15 +1057,17 @@ export interface ImportedInput {
   used: boolean;
   /** Number of lines that were not understood: warnings and errors of the product, and others about a lock. */
   unread: number;
+  /** Number of those that `lines` has neither as an entry nor as a repetition of one. */
+  unlisted: number;
   /** Number of the first such line, from 1. */
   first_unread: number | null;
   /** Preset of the product that an unused input seems to be about. */
   preset: string | null;
-  /** Lines on which the answer rests, and some that were not understood. */
+  /** Lines on which the answer rests, and those that were not understood. */
   lines?: ImportedLine[];
 }
 
-/** A line of an input, without its text. */
+/** A line of an input. */
 export interface ImportedLine {
   /** Number of the line in its input, from 1. */
   line: number;
@@ -1063,6 +1075,8 @@ export interface ImportedLine {
   use: LineUse;
   /** What was taken from the line. For one that was not understood, the number of similar ones, if any. */
   reading: string;
+  /** Text of a line that was not understood, shortened, and without what looks like a URL or a secret. Otherwise null. */
+  text: string | null;
 }
 
 /** An event that a line shows. */
@@ -1279,6 +1293,19 @@ export type ToleranceStatus = "found" | "not-found" | "not-applicable" | "unknow
 
 /** Use that was made of a line of a log. */
 export type LineUse = "used" | "missing" | "not-understood" | (string & {});
+
+/** Subject of a comparison between a log and a run. */
+export type LoggedFact =
+  | "holder"
+  | "acquisition"
+  | "loss"
+  | "expiry"
+  | "silence"
+  | "outage"
+  | "pause"
+  | "release"
+  | "failsafe"
+  | (string & {});
 
 /** Kind of an event in a log. */
 export type ObservedKind =

@@ -38,6 +38,8 @@ function checkType(types, seen, value, type, where) {
   if (array) {
     assert.ok(Array.isArray(value), where);
     value.forEach((item, nth) => checkType(types, seen, item, array[1], `${where}[${nth}]`));
+  } else if (type === "string | number | boolean | null") {
+    assert.ok(value === null || type.split(" | ").includes(typeof value), where);
   } else if (type.includes(" | ")) {
     const [of, orNull] = type.split(" | ");
     assert.equal(orNull, "null", `${where}: unsupported type ${type}`);
@@ -95,6 +97,10 @@ test("every scenario has its golden trace, and all JSON matches its type", async
   checkType(types, seen, await lint(document), "Finding[]", "lint");
   const imported = await importLogs("I0302 14:03:22.5 1 leaderelection.go:297] failed to renew lease shop/operator: context deadline exceeded");
   checkType(types, seen, imported, "Import", "importLogs");
+  const differing = await importLogs("08:00:00 State change: SUSPENDED\n08:20:00 State change: SUSPENDED\n09:20:00 State change: LOST\n09:20:01 WARN the lock is gone");
+  checkType(types, seen, differing, "Import", "importLogs");
+  assert.equal(differing.differences[0].fact, "outage");
+  assert.equal(differing.inputs[0].lines.at(-1).text, "09:20:01 WARN the lock is gone");
   checkType(types, seen, await run(imported.document), "Report", "an imported scenario");
   checkType(types, seen, await tune(imported.document, { survive: { outage: "30s" } }), "Tuning", "tune");
   checkType(types, seen, await compare(document, { locks: ["redis"] }), "LockTable", "compare");

@@ -8,6 +8,7 @@
 //! No text of an input reaches the result or an error, except for the names of parties, locks and settings. Only
 //! [`Reader::quoting`] adds the texts of the [lines](Input::lines) on which the answer rests.
 
+mod difference;
 mod formats;
 mod history;
 mod listing;
@@ -18,6 +19,7 @@ mod sentences;
 mod settings;
 mod time;
 
+pub use self::difference::{Difference, Fact, FactValue};
 pub use self::read::Reader;
 pub use self::result::{Assumed, Cause, Error, Import, Input, Kind, Line, LineUse, Observed};
 pub use self::sentences::is_log_mark;

@@ -4,6 +4,7 @@ use document::text::count;
 
 use crate::formats::{Family, Nuance};
 use crate::history::{Event, History, places};
+use crate::model::compare::Mismatch;
 use crate::model::incident::Incident;
 use crate::model::timing::Timing;
 use crate::read::Quote;
@@ -13,7 +14,7 @@ use crate::{Input, Kind, Line, LineUse, sentences};
 /// Events that are listed: the incident, the first one that the run lacks, and then the nearest to the incident.
 const EVENTS_MAX: usize = 40;
 /// Messages of an input that are listed as not understood.
-const UNREAD_MAX: usize = 10;
+const UNREAD_MAX: usize = 40;
 
 /// An event to list.
 struct Listed<'a> {
@@ -22,12 +23,13 @@ struct Listed<'a> {
     ends_series: bool,
 }
 
-/// Returns the inputs with their lines. `missing` are the events that the run lacks or contradicts.
+/// Returns the inputs with their lines. The run contradicts the first `contradicted` of the `mismatches`, and lacks the others.
 pub(crate) fn inputs(
     history: &History,
     incident: Option<&Incident>,
     timing: &Timing,
-    missing: &[&Event],
+    mismatches: &[Mismatch],
+    contradicted: usize,
 ) -> Vec<Input> {
     let mut inputs = history.inputs.clone();
     for (origin, setting) in &timing.origins {
@@ -35,17 +37,23 @@ pub(crate) fn inputs(
         let line = Line { number: origin.line, text: None, reading, used: LineUse::Used };
         inputs[origin.input].lines.push(line);
     }
-    let mut events = ends_of_series(history, missing);
+    let mut events = ends_of_series(history, incident, mismatches);
     let center = incident.map_or(0, |incident| incident.at);
     kernel::order::by_key(&mut events, |listed| {
         let is_main = incident.is_some_and(|incident| std::ptr::eq(incident.event, listed.event));
-        let is_first_missing = missing.first().is_some_and(|first| is_same_line(first, listed.event));
+        let is_first_missing =
+            mismatches.first().is_some_and(|first| is_same_line(first.event, listed.event));
         (!is_main, !is_first_missing, (listed.event.at - center).abs())
     });
     for Listed { event, used, ends_series } in events.into_iter().take(EVENTS_MAX) {
         let (entry, lines) = (&event.entry, &mut inputs[event.entry.writer.input].lines);
         let series = if ends_series { " (the last of a series)" } else { "" };
-        let reading = format!("{}{series}", reading(history, event));
+        let mut reading = format!("{}{series}", reading(history, event));
+        for mismatch in
+            mismatches[..contradicted].iter().filter(|mismatch| std::ptr::eq(mismatch.event, event))
+        {
+            reading = format!("{reading}; {}", sentences::in_run(history, mismatch));
+        }
         lines.push(line(&entry.line, reading, used));
         if event.kind == Kind::RequestFailed
             && let Some(stall) = &event.stall
@@ -67,7 +75,9 @@ pub(crate) fn inputs(
         let center = own.map_or(0, |entry| entry.line.number);
         let mut messages: Vec<_> = unread.of(history.family).collect();
         kernel::order::by_key(&mut messages, |message| message.first.number.abs_diff(center));
+        input.unlisted = input.unread;
         for message in messages.into_iter().take(UNREAD_MAX) {
+            input.unlisted -= message.count;
             let reading = match message.count - 1 {
                 0 => String::new(),
                 more => format!("{} more like it", count(more)),
@@ -88,15 +98,25 @@ fn is_same_line(one: &Event, other: &Event) -> bool {
 }
 
 /// Returns the first and the last event of each series of a party's events that say the same.
-fn ends_of_series<'a>(history: &'a History, missing: &[&Event]) -> Vec<Listed<'a>> {
-    let places = places(missing);
+fn ends_of_series<'a>(
+    history: &'a History,
+    incident: Option<&Incident>,
+    mismatches: &[Mismatch],
+) -> Vec<Listed<'a>> {
+    let places = places(mismatches.iter().map(|mismatch| mismatch.event));
+    // The start of the fault is derived from this line.
+    let is_last_renewal = |event: &Event| {
+        incident.is_some_and(|incident| {
+            (event.party, event.kind, Some(event.at)) == (incident.holder, Kind::Renewed, incident.renewed)
+        })
+    };
     let used = |event: &Event| {
         if places.contains_key(&event.entry.place()) { LineUse::Missing } else { LineUse::Used }
     };
     let mut events: Vec<&Event> = history.events.iter().filter(|event| !event.is_inferred).collect();
     kernel::order::by_key(&mut events, |event| event.party);
     let mut listed = Vec::new();
-    for series in events.chunk_by(|a, b| says_the_same(a, b) && used(a) == used(b)) {
+    for series in events.chunk_by(|a, b| says_the_same(a, b) && used(a) == used(b) && !is_last_renewal(a)) {
         let (first, last) = (series[0], series[series.len() - 1]);
         listed.push(Listed { event: first, used: used(first), ends_series: false });
         if series.len() > 1 {
@@ -140,6 +160,9 @@ fn reading(history: &History, event: &Event) -> String {
     };
     if let Some((meaning, duration)) = meaning.zip(event.entry.duration) {
         details.push(format!("{meaning} {}", length(duration)));
+    }
+    if history.family == Family::Patroni {
+        details.extend(event.entry.waited.map(|waited| format!("no answer for {}", length(waited))));
     }
     [vec![sentences::event_at(history, event)], details].concat().join("; ")
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use serde_json::{Value, json};
 
 use crate::formats::Family;
-use crate::{BYTES_MAX, FORMATS};
+use crate::{BYTES_MAX, Difference, FORMATS};
 
 /// A scenario, with what the inputs show and what was assumed.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,11 +19,12 @@ pub struct Import {
     pub assumed: Vec<Assumed>,
     /// The scenario, as TOML. It is valid.
     pub document: String,
-    /// True if the simulation has each holder, promotion, pause and loss of the log, and no line contradicts it. `None` if
-    /// the log shows no incident, and the simulation lacks nothing.
+    /// True if there are no `differences`. `None` if there are none, and the log shows no incident.
     pub reproduced: Option<bool>,
-    /// A line that contradicts the simulation, or whose event the simulation lacks.
+    /// The event of the first of the `differences`.
     pub contradiction: Option<Observed>,
+    /// Facts of the log that the simulation contradicts, and then those that it lacks.
+    pub differences: Vec<Difference>,
     /// The inputs, in their order.
     pub inputs: Vec<Input>,
 }
@@ -37,11 +38,13 @@ pub struct Input {
     pub is_used: bool,
     /// Number of lines that were not understood: warnings and errors of the product, and others about a lock.
     pub unread: u64,
+    /// Number of those that `lines` has neither as an entry nor as a repetition of one.
+    pub unlisted: u64,
     /// Number of the first such line, from 1.
     pub first_unread: Option<u64>,
     /// Preset of the product that an unused input seems to be about.
     pub preset: Option<&'static str>,
-    /// Lines on which the answer rests, and some that were not understood, in their order.
+    /// Lines on which the answer rests, and those that were not understood, in their order.
     pub lines: Vec<Line>,
     /// Library of which it has settings.
     pub(crate) configured: Option<Family>,
@@ -227,7 +230,7 @@ impl Cause {
 }
 
 impl Import {
-    /// Returns the result as `fencepost import --json` prints it. It never has the text of a line.
+    /// Returns the result as `fencepost import --json` prints it. Of the texts of lines, it has only those that were not understood.
     pub fn to_json(&self) -> Value {
         let observed = |event: &Observed| {
             json!({
@@ -235,12 +238,19 @@ impl Import {
                 "input": event.input, "date": event.date, "cause": event.cause.map(Cause::name),
             })
         };
-        let line =
-            |line: &Line| json!({ "line": line.number, "use": line.used.name(), "reading": line.reading });
-        let inputs = self.inputs.iter().map(|Input { name, is_used, unread, first_unread, preset, lines, .. }| {
+        let line = |line: &Line| {
+            let text = if line.used == LineUse::NotUnderstood { line.text.as_deref() } else { None };
+            json!({ "line": line.number, "use": line.used.name(), "reading": line.reading, "text": text })
+        };
+        let differences = self.differences.iter().map(|Difference { event, fact, logged, simulated }| {
             json!({
-                "name": name, "used": is_used, "unread": unread, "first_unread": first_unread, "preset": preset,
-                "lines": lines.iter().map(line).collect::<Value>(),
+                "event": observed(event), "fact": fact.name(), "logged": logged.to_json(), "simulated": simulated.to_json(),
+            })
+        });
+        let inputs = self.inputs.iter().map(|Input { name, is_used, unread, unlisted, first_unread, preset, lines, .. }| {
+            json!({
+                "name": name, "used": is_used, "unread": unread, "unlisted": unlisted, "first_unread": first_unread,
+                "preset": preset, "lines": lines.iter().map(line).collect::<Value>(),
             })
         });
         let assumed = self.assumed.iter().map(|Assumed { key, value, from, to, why }| {
@@ -253,6 +263,7 @@ impl Import {
             "sentences": self.sentences,
             "reproduced": self.reproduced,
             "contradiction": self.contradiction.as_ref().map(observed),
+            "differences": differences.collect::<Value>(),
             "inputs": inputs.collect::<Value>(),
         })
     }

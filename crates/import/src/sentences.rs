@@ -5,16 +5,19 @@ use document::text::{count, join_words, possessive};
 
 use crate::formats::{Family, Nuance, Reason};
 use crate::history::{Event, History};
+use crate::model::compare::Mismatch;
 use crate::model::incident::{Ending, Incident, advice, belong_together, reasons};
 use crate::model::timing::Timing;
 use crate::settings::Settings;
 use crate::time::{self, DAY, Millis, SECOND, length};
-use crate::{Cause, Input, Kind};
+use crate::{Cause, Fact, FactValue, Input, Kind};
 
 /// Further losses that the answer names.
 const LOSSES_MAX: usize = 5;
 /// Events that the document marks.
 const MARKS_MAX: usize = 24;
+/// Longest wait for a failed request that the answer does not mention.
+const UNREMARKABLE_WAIT: Millis = 6 * SECOND;
 /// Beginning of the lesson steps that record the events of a log.
 const MARK_PREFIX: &str = "In the log ";
 
@@ -87,7 +90,7 @@ fn earlier_demotion(history: &History) -> Option<String> {
 
 /// Says which input each party comes from, and what was not used. The document does not get these sentences,
 /// because they have paths.
-pub(crate) fn inputs(history: &History) -> Vec<String> {
+pub(crate) fn inputs(history: &History, inputs: &[Input]) -> Vec<String> {
     let of = |(party, name): (usize, &String)| {
         let input = history.of(party).find(|event| !event.is_inferred)?.entry.writer.input;
         Some(format!("{name} in {}", history.inputs[input].name))
@@ -97,7 +100,7 @@ pub(crate) fn inputs(history: &History) -> Vec<String> {
         let parties: Vec<String> = history.parties.iter().enumerate().filter_map(of).collect();
         sentences.push(format!("The parties are {}.", join_words(&parties, "and")));
     }
-    for Input { name, is_used, unread, first_unread, preset, .. } in &history.inputs {
+    for Input { name, is_used, unread, unlisted, first_unread, preset, .. } in inputs {
         if !is_used {
             let preset =
                 preset.map_or_else(String::new, |preset| format!(" Its product has the preset `{preset}`."));
@@ -106,6 +109,10 @@ pub(crate) fn inputs(history: &History) -> Vec<String> {
         if let Some(first) = first_unread {
             let more = if *unread > 1 { format!(" and {} more", count(unread - 1)) } else { String::new() };
             sentences.push(format!("Not understood, but possibly relevant: line {first}{more} in {name}."));
+        }
+        if *unlisted > 0 {
+            sentences
+                .push(format!("The list leaves out {} of them: cut the log to see more.", count(*unlisted)));
         }
     }
     sentences
@@ -204,6 +211,18 @@ fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<S
         ),
     }];
     sentences.extend(causes(&incident.reasons, incident.advice));
+    // The times of the failed requests alone would make the outage look shorter.
+    if let Some((silence, first)) = incident.unanswered(timing.period).zip(incident.outage().next())
+        && first.at - silence.from > UNREMARKABLE_WAIT
+    {
+        let (from, until) = (silence.line.at, silence.until);
+        sentences.push(format!(
+            "No line shows an answer to it in the {} from {} to {}.",
+            length(until - from),
+            when(history, from),
+            when(history, until)
+        ));
+    }
     let read = history.of(incident.holder).rfind(|event| event.at <= incident.at && event.kind.is_answer());
     if let Some(leader) = read.and_then(|read| read.entry.leader.as_ref())
         && incident.reasons.contains(&Reason::GONE)
@@ -391,6 +410,7 @@ pub(crate) fn marks(history: &History, from: Millis, to: Millis) -> Vec<(Millis,
     let is_shown = |event: &&Event| {
         (from - SECOND..=to.min(from + DAY - 1)).contains(&event.at)
             && (event.is_outage()
+                || event.entry.nuance == Nuance::Release
                 || !matches!(event.kind, Kind::Waiting | Kind::Leads | Kind::Follows | Kind::RequestFailed))
     };
     let mut events: Vec<&Event> = history.events.iter().filter(is_shown).collect();
@@ -461,4 +481,30 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
         (Kind::Renewed, _) => "renews",
     };
     format!("at {at}, {party} {what}")
+}
+
+/// Says what the run has in place of the fact of a line: "in the run, the release succeeds".
+pub(crate) fn in_run(history: &History, mismatch: &Mismatch) -> String {
+    let party = &history.parties[mismatch.event.party];
+    let lasting = |millis: &u64| length(*millis as Millis);
+    let what = match (mismatch.fact, &mismatch.logged, &mismatch.simulated) {
+        (Fact::Holder, _, FactValue::Party(holder)) => &format!("{holder} holds the lock then"),
+        (Fact::Holder, ..) => "nobody holds the lock then",
+        (Fact::Acquisition, _, FactValue::Time(at)) => &format!("{party} acquires the lock at {at}"),
+        (Fact::Acquisition, ..) => &format!("{party} does not acquire the lock then"),
+        (Fact::Loss, _, FactValue::Time(at)) => &format!("{} term ends at {at}", possessive(party)),
+        (Fact::Loss, ..) => &format!("{party} does not lose the lock"),
+        (Fact::Expiry, _, FactValue::Time(at)) => &format!("the lock changes hands only at {at}"),
+        (Fact::Expiry, ..) => "nobody takes the lock over",
+        (Fact::Silence, FactValue::Millis(logged), FactValue::Millis(simulated)) => {
+            &format!("{party} has no answer for {}, not for {}", lasting(simulated), lasting(logged))
+        }
+        (Fact::Outage, _, FactValue::Truth(true)) => &format!("{party} is cut off then"),
+        (Fact::Outage | Fact::Silence, ..) => &format!("no request of {party} fails then"),
+        (Fact::Pause, _, FactValue::Truth(true)) => &format!("{party} is paused then"),
+        (Fact::Pause, ..) => &format!("{party} is not paused then"),
+        (Fact::Release, ..) => "the release succeeds",
+        (Fact::Failsafe, ..) => "there is no such mode",
+    };
+    format!("in the run, {what}")
 }

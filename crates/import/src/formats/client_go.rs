@@ -54,7 +54,8 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     message.nuance = nuance(NUANCES, &lower[message.start..]);
     let is_common_phrase = matches!(message.nuance, Nuance::Release | Nuance::EndsAttempt);
     // HDFS, Vault and others write the same words about their leases.
-    let has_no_election = message.subject.is_none() && !lower.has_any(&["leaderelection", "leader-election"]);
+    let has_no_election = message.subject.is_none()
+        && !lower.has_any(&["leaderelection", "leader-election", "leases.coordination.k8s.io"]);
     let is_foreign = match message.kind {
         Kind::Acquired | Kind::Renewed | Kind::GaveUp => has_no_election,
         Kind::Follows => !lower.has_any(&["not yet expired"]),
@@ -82,9 +83,18 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
         // An identity is the name of the pod, an underscore and a UUID.
         message.leader = holder.split('_').next().and_then(name);
     }
-    let timeout = after(lower, "?timeout=").map(|rest| word(rest, |c| c.is_ascii_alphanumeric() || c == '.'));
-    message.duration = timeout.and_then(time::parse_duration).filter(|timeout| *timeout >= time::SECOND);
+    message.duration = timeout(lower);
     Some(message)
+}
+
+fn timeout(lower: &str) -> Option<Millis> {
+    let text = word(after(lower, "?timeout=")?, |c| c.is_ascii_alphanumeric() || c == '.');
+    time::parse_duration(text).filter(|timeout| *timeout >= time::SECOND)
+}
+
+/// Returns the timeout of a request that has used it up. With other errors, the deadline for renewing can have come first.
+pub(super) fn waited(lower: &str) -> Option<Millis> {
+    if lower.contains("client.timeout exceeded") { timeout(lower) } else { None }
 }
 
 /// Returns whether the words for a lost election at a position are the whole message, or the error of the manager.

@@ -5,21 +5,19 @@ mod context;
 mod lower;
 mod patroni;
 mod reasons;
+mod warnings;
 mod zookeeper;
 
 pub(crate) use self::client_go::announced_settings;
 pub(crate) use self::lower::Lower;
 pub(crate) use self::patroni::{fulfils_request, is_traceback, retry_timeout};
 pub(crate) use self::reasons::{Reason, reason};
+pub(crate) use self::warnings::{Concern, concern};
 use crate::Kind;
 use crate::time::Millis;
 
 /// Longest name that is taken from a line. It leaves room for a suffix within the limit of documents.
 const NAME_BYTES_MAX: usize = 53;
-
-/// Parts of lines that repeat an event, or are routine.
-const ROUTINE: [&str; 5] =
-    ["failed to acquire lease", "updated leader lock", "failover key", "kube-node-lease", "unknown error)"];
 
 /// Library that writes a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -139,48 +137,9 @@ fn nuance(nuances: &Nuances, message: &str) -> Nuance {
     nuances.iter().find(|(start, _)| message.starts_with(start)).map_or(Nuance::None, |(_, nuance)| *nuance)
 }
 
-/// Returns whether a line in lower case, which is no event, seems to report trouble with a lock, or a new holder.
-pub(crate) fn is_trouble(lower: &Lower) -> bool {
-    const TOPICS: [&str; 9] =
-        ["leader", "leading", " lease", " lock", "zookeeper", "curator", "session exp", " dcs", "demot"];
-    const TROUBLES: [&str; 14] = [
-        "lost",
-        "losing",
-        "expired",
-        "expiring session",
-        "fail",
-        "error",
-        "timed out",
-        "unable",
-        "not able",
-        "cannot",
-        "no longer",
-        "stopped leading",
-        "new leader",
-        "newleader",
-    ];
-    lower.has_any(&TOPICS) && lower.has_any(&TROUBLES) && !lower.has_any(&ROUTINE)
-}
-
-/// Returns the product that seems to have written a line, if the line is a warning or an error.
-pub(crate) fn product_of_warning(line: &str, lower: &Lower) -> Option<Family> {
-    const OF_PATRONI: [&str; 3] = [" ERROR: ", " WARNING: ", " CRITICAL: "];
-    let family = if lower.has_any(&["leaderelection", "leader-election"]) {
-        Family::ClientGo
-    } else if lower.has_any(&["zookeeper", "clientcnxn", "curator", "connectionstate"]) {
-        Family::Zookeeper
-    } else {
-        // PostgreSQL has the same levels, with a second space after them.
-        let is_level = |level: &&str| after(line, level).is_some_and(|rest| !rest.starts_with(' '));
-        let is_of_patroni =
-            lower.has_any(&["error: ", "warning: ", "critical: "]) && OF_PATRONI.iter().any(is_level);
-        return is_of_patroni.then_some(Family::Patroni);
-    };
-    let is_klog_level = |word: &str| matches!(word.as_bytes(), [b'E' | b'W' | b'F', b'0' | b'1', _, _, _]);
-    let is_warning = has_any(line, &["WARN", "ERROR", "FATAL"])
-        || lower.has_any(&["level=error", "level=warn", ":\"error\"", ":\"warn"])
-        || line.split([' ', '"']).any(is_klog_level);
-    is_warning.then_some(family)
+/// Returns the time for which a line in lower case says that its request waited in vain.
+pub(crate) fn waited(lower: &str) -> Option<Millis> {
+    client_go::waited(lower).or_else(|| patroni::waited(lower))
 }
 
 pub(crate) fn has_any(text: &str, parts: &[&str]) -> bool {

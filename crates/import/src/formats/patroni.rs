@@ -9,6 +9,7 @@ use crate::time::{MINUTE, Millis, SECOND, rounded};
 const DATABASE_STOPS: &str = "received fast shutdown request";
 const UPDATE_FAILS: &str = "failed to update leader lock";
 const KAZOO_FAILS: &str = "connection dropped: ";
+const KEY_STAYS: &str = "leader key not removed";
 const CALL_FAILS: &str = "retry got exception";
 /// urllib3 writes this for any server, also for another member's REST API.
 const HTTP_RETRIES: &str = "after connection broken by";
@@ -47,6 +48,7 @@ const PHRASES: &Phrases = &[
     (DATABASE_STOPS, Some(Kind::ShutDown)),
     ("not promoting be", None),
     (UPDATE_FAILS, Some(Kind::RequestFailed)),
+    (KEY_STAYS, Some(Kind::RequestFailed)),
     ("error communicating with dcs", Some(Kind::RequestFailed)),
     ("request to server http", Some(Kind::RequestFailed)),
     ("failed to get list of machines from", Some(Kind::RequestFailed)),
@@ -67,6 +69,7 @@ const NUANCES: &Nuances = &[
     (KAZOO_FAILS, Nuance::OfLibrary),
     (HTTP_RETRIES, Nuance::OfLibrary),
     (UPDATE_FAILS, Nuance::OfHolder),
+    (KEY_STAYS, Nuance::Release),
     ("demoted", Nuance::Late),
     // Patroni writes this line as the result of the cycle in which it has demoted itself.
     ("demoting self because i do not have the lock", Nuance::Late),
@@ -149,11 +152,24 @@ pub(crate) fn retry_timeout(lower: &str) -> Option<Millis> {
     if !has_any(lower, &["url: /v1/", "port=8500"]) {
         return None;
     }
-    let number = word(after(lower, "(read timeout=")?, |c| c.is_ascii_digit() || c == '.');
-    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
-    let millis = Millis::from(format!("{whole}{decimals:0<3.3}").parse::<u32>().ok()?);
-    let total = 3 * millis;
+    let total = 3 * seconds(after(lower, "(read timeout=")?)?;
     // Watches have any timeouts.
     Some(rounded(total, SECOND))
         .filter(|whole| (whole - total).abs() < 20 && (3 * SECOND..=5 * MINUTE).contains(whole))
+}
+
+/// Returns the timeout that a request has used up. That of a watch can pass although the service works.
+pub(super) fn waited(lower: &str) -> Option<Millis> {
+    let timeout = after(lower, "(read timeout=").or_else(|| after(lower, "(connect timeout="))?;
+    if has_any(lower, &["watch", "wait="]) {
+        return None;
+    }
+    seconds(timeout).filter(|time| *time <= 5 * MINUTE)
+}
+
+/// Reads the number of seconds at the start of a text.
+fn seconds(text: &str) -> Option<Millis> {
+    let number = word(text, |c| c.is_ascii_digit() || c == '.');
+    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
+    Some(Millis::from(format!("{whole}{decimals:0<3.3}").parse::<u32>().ok()?))
 }

@@ -22,7 +22,15 @@ pub(super) fn on_one_clock(entries: Vec<Entry>) -> (Vec<Event>, Option<Millis>) 
         }
         previous = entry.stamp.near(previous);
         let at = previous + zone.zip(entry.stamp.zone).map_or(0, |(common, own)| common - own);
-        Event { at, party: 0, kind: entry.kind, entry, is_inferred: false, stall: None }
+        Event {
+            at,
+            party: 0,
+            kind: entry.kind,
+            entry,
+            is_inferred: false,
+            stall: None,
+            continues_outage: false,
+        }
     };
     (entries.into_iter().map(event).collect(), zone)
 }

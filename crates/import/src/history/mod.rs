@@ -1,6 +1,7 @@
 //! The events of one lock, on one clock and with their parties.
 
 mod clocks;
+mod cycles;
 mod demotions;
 mod leaders;
 mod parties;
@@ -9,6 +10,7 @@ mod stalls;
 
 use kernel::Map;
 
+pub(crate) use self::cycles::SILENCE_MAX;
 pub(crate) use self::demotions::DEMOTION_MAX;
 pub(crate) use self::sessions::{is_session_timeout, request_for};
 use self::stalls::Stall;
@@ -30,6 +32,8 @@ pub(crate) struct Event {
     pub(crate) is_inferred: bool,
     /// The stall that ends with this event.
     pub(crate) stall: Option<Stall>,
+    /// True for a failed request if the lines rule out an answer since the one before.
+    pub(crate) continues_outage: bool,
 }
 
 impl Event {
@@ -50,13 +54,16 @@ impl Event {
 
     /// Returns whether a request did not get through to a working lock service.
     pub(crate) fn is_outage(&self) -> bool {
+        // Without a cause, nothing shows that a release was even sent.
+        let may_be_unsent = self.entry.nuance == Nuance::Release && self.entry.reason.is_none();
         matches!(self.kind, Kind::RequestFailed | Kind::Suspended)
+            && !may_be_unsent
             && !matches!(self.entry.cause(), Some(Cause::NotSent | Cause::Conflict | Cause::Gone))
     }
 }
 
 /// Returns the inputs and the numbers of the lines that show some events.
-pub(crate) fn places(events: &[&Event]) -> Map<(usize, u64), ()> {
+pub(crate) fn places<'a>(events: impl IntoIterator<Item = &'a Event>) -> Map<(usize, u64), ()> {
     let mut places = Map::new();
     for event in events {
         places.insert(event.entry.place(), ());
@@ -132,8 +139,7 @@ impl History {
             input.is_used =
                 input.configured == Some(family) || kept.iter().any(|entry| entry.writer.input == index);
             input.preset = input.preset.filter(|_| !input.is_used);
-            input.unread = unread[index].of(family).map(|message| message.count).sum();
-            input.first_unread = unread[index].of(family).next().map(|message| message.first.number);
+            (input.unread, input.first_unread) = unread[index].total(family);
         }
         let dated = kept.iter().map(|entry| entry.stamp.dated).max().unwrap_or(Dated::No);
         let (mut events, zone) = clocks::on_one_clock(kept);
@@ -144,7 +150,10 @@ impl History {
         let (requests, mut events): (Vec<Event>, Vec<Event>) = events.into_iter().partition(is_request);
         match family {
             Family::ClientGo => parties::drop_mixed(&mut events, &parties, &mut notes),
-            Family::Patroni => demotions::connect(&mut events, parties.len()),
+            Family::Patroni => {
+                demotions::connect(&mut events, parties.len());
+                cycles::connect(&mut events, parties.len());
+            }
             Family::Zookeeper => events = stalls::with_stalls(events, parties.len()),
         }
         let has_timeout = |event: &&Event| {

@@ -2,9 +2,9 @@
 
 use document::text::join_words;
 
-use super::check::TICK;
+use super::compare::{LENGTH_TOLERANCE, TICK};
 use crate::formats::{Family, Nuance, Reason};
-use crate::history::{DEMOTION_MAX, Event, History, request_for};
+use crate::history::{DEMOTION_MAX, Event, History, SILENCE_MAX, request_for};
 use crate::time::{MINUTE, Millis, SECOND, length};
 use crate::{Cause, Kind};
 
@@ -36,6 +36,31 @@ pub(crate) enum Ending {
     Kept,
 }
 
+/// A time in which the lines show that a party had no answer from the lock service.
+#[derive(Clone, Copy)]
+pub(crate) struct Silence<'a> {
+    /// The line that shows it.
+    pub(crate) line: &'a Event,
+    /// Latest time of the last answer before it.
+    pub(crate) answered: Millis,
+    pub(crate) from: Millis,
+    pub(crate) until: Millis,
+}
+
+impl<'a> Silence<'a> {
+    /// Returns the time for which the line of a failed request says that it has waited.
+    pub(super) fn stated_in(line: &'a Event) -> Option<Self> {
+        let entry = &line.entry;
+        let length = if entry.writer.family == Family::Zookeeper { entry.duration } else { entry.waited };
+        let from = line.first_reported() - length?;
+        Some(Self { line, answered: from, from, until: line.at })
+    }
+
+    pub(crate) fn length(self) -> Millis {
+        self.until - self.from
+    }
+}
+
 pub(crate) struct Incident<'a> {
     pub(crate) holder: usize,
     pub(crate) ending: Ending,
@@ -53,6 +78,8 @@ pub(crate) struct Incident<'a> {
     pub(crate) renewed: Option<Millis>,
     /// The last line that shows it as the holder before its last failed request.
     pub(super) cycle: Option<&'a Event>,
+    /// The holder's last line before its first failed request, if that is a renewal or the start of a cycle.
+    pub(super) first_cycle: Option<&'a Event>,
     /// The next acquisition by any party.
     pub(crate) next: Option<&'a Event>,
     /// Causes that the holder's lines name, in their order.
@@ -61,10 +88,10 @@ pub(crate) struct Incident<'a> {
     pub(crate) advice: Option<&'static str>,
     /// The longest pause that a monitor has reported around the incident.
     pub(crate) pause: Option<&'a Event>,
-    /// The holder's failed attempt to release the lease after `event`.
+    /// The holder's failed attempt to release the lease at the end of its term.
     pub(crate) release: Option<&'a Event>,
-    /// True if the holder's session has an answer after `event`.
-    pub(crate) has_reconnected: bool,
+    /// The first answer that the holder's session has after `event`.
+    pub(crate) reconnection: Option<&'a Event>,
     /// True if requests of client-go or Patroni have failed, and no line shows that they were those of a holder.
     pub(crate) is_presumed: bool,
 }
@@ -118,8 +145,9 @@ impl<'a> Incident<'a> {
         let release = after
             .clone()
             .take_while(|other| other.at - event.at < 5 * MINUTE && other.kind != Kind::Acquired)
+            .chain(failures.iter().copied().filter(|_| ending != Ending::Kept))
             .find(|other| other.entry.nuance == Nuance::Release);
-        let has_reconnected = after.clone().filter(is_own).any(|other| other.kind == Kind::Connected);
+        let reconnection = after.clone().filter(is_own).find(|other| other.kind == Kind::Connected);
         let goes_on = after.clone().find(|other| other.kind != Kind::RequestFailed);
         let has_led = before.clone().any(Event::shows_holder)
             || goes_on.is_some_and(|next| matches!(next.kind, Kind::Leads | Kind::Renewed));
@@ -146,6 +174,16 @@ impl<'a> Incident<'a> {
         let last_failure = failures.iter().rfind(|failure| failure.is_outage());
         let cycle = last_failure
             .and_then(|last| before.clone().find(|other| other.kind.holds() && other.at < last.at));
+        let first_failure = failures.iter().copied().find(|failure| failure.is_outage()).unwrap_or(event);
+        let first_cycle = before
+            .clone()
+            .filter(|other| {
+                std::ptr::from_ref(*other) < std::ptr::from_ref(first_failure) && !other.is_inferred
+            })
+            .find(|other| !matches!(other.kind, Kind::RequestFailed | Kind::Failsafe))
+            .filter(|other| {
+                matches!(other.kind, Kind::Leads | Kind::Renewed) && first_failure.at - other.at < SILENCE_MAX
+            });
         let since = acquired.max(renewed).unwrap_or(event.at - 10 * MINUTE);
         let next = history.events.iter().find(|next| {
             next.kind == Kind::Acquired && next.at > since && (next.party != holder || next.at >= event.at)
@@ -160,13 +198,14 @@ impl<'a> Incident<'a> {
             reasons,
             pause,
             release,
-            has_reconnected,
+            reconnection,
             is_presumed,
             failures,
             aftermath,
             acquired,
             renewed: renewed.filter(|at| Some(*at) >= acquired),
             cycle,
+            first_cycle,
             next,
         })
     }
@@ -178,7 +217,24 @@ impl<'a> Incident<'a> {
 
     /// Returns the time at which the holder sent its first request after `cycle`.
     pub(super) fn attempts_begin(&self, period: Millis) -> Option<Millis> {
-        self.cycle.map(|cycle| if cycle.kind == Kind::Leads { cycle.at } else { cycle.at + period })
+        self.cycle.map(|cycle| next_request(cycle, period))
+    }
+
+    /// Returns the time from the holder's first request after `first_cycle` to its last failed one, or to its loss. A log
+    /// that has one cycle or renewal has all of them.
+    pub(crate) fn unanswered(&self, period: Millis) -> Option<Silence<'a>> {
+        let line = self.first_cycle?;
+        let from = next_request(line, period);
+        let until = if self.ending == Ending::Lost { self.at } else { self.outage().next_back()?.at };
+        let shown = self.renewed.filter(|at| (from - period - LENGTH_TOLERANCE..from).contains(at));
+        (from < until).then_some(Silence { line, answered: shown.unwrap_or(from - period), from, until })
+    }
+
+    /// Returns the time for which a client of ZooKeeper had no connection to a session that it kept.
+    pub(super) fn disconnected(&self) -> Option<Silence<'a>> {
+        let (from, line) = (self.failures.first()?.at, self.reconnection?);
+        let is_known = self.ending == Ending::Kept && line.at - self.at < SILENCE_MAX;
+        is_known.then_some(Silence { line, answered: from, from, until: line.at })
     }
 
     /// Returns whether the holder was silent before its failed requests for longer than one request explains.
@@ -186,7 +242,8 @@ impl<'a> Incident<'a> {
         let (Some(cycle), Some(sent)) = (self.cycle, self.attempts_begin(period)) else { return false };
         let first = self.outage().find(|failure| failure.at > cycle.at);
         first.is_some_and(|first| {
-            first.at - sent > first.entry.duration.unwrap_or(REQUEST_MAX) + REQUEST_SLACK
+            let longest = first.entry.duration.unwrap_or(REQUEST_MAX).max(first.entry.waited.unwrap_or(0));
+            first.at - sent > longest + REQUEST_SLACK
         })
     }
 
@@ -215,7 +272,7 @@ impl<'a> Incident<'a> {
 
     /// Returns whether the first silence was too long for a session, and no line tells what became of that session.
     pub(crate) fn outlasts_session(&self, ttl: Millis) -> bool {
-        let is_open = self.ending == Ending::Kept && !self.has_reconnected;
+        let is_open = self.ending == Ending::Kept && self.reconnection.is_none();
         is_open && self.last_heard().is_some_and(|heard| self.failures[0].at - heard > ttl + TICK)
     }
 
@@ -266,6 +323,11 @@ pub(crate) fn reasons<'a>(events: impl Iterator<Item = &'a Event>, loss: Millis)
     if reasons.is_empty() { late.into_iter().collect() } else { reasons }
 }
 
+/// Returns the time of a holder's next request after a line. Patroni renews at once when it has read its own name.
+pub(super) fn next_request(cycle: &Event, period: Millis) -> Millis {
+    if cycle.kind == Kind::Leads { cycle.at } else { cycle.at + period }
+}
+
 fn is_same_session(one: &Event, other: &Event) -> bool {
     one.entry.subject.as_ref().zip(other.entry.subject.as_ref()).is_none_or(|(one, other)| one == other)
 }
@@ -273,7 +335,8 @@ fn is_same_session(one: &Event, other: &Event) -> bool {
 /// Returns whether two events of a party can be part of one outage.
 pub(crate) fn belong_together(earlier: &Event, later: &Event) -> bool {
     let timeout = earlier.entry.duration.max(later.entry.duration).unwrap_or(0).min(4 * MINUTE);
-    later.entry.continues || later.at - earlier.at <= FAILURE_GAP + timeout
+    let timeout = timeout.max(later.entry.waited.unwrap_or(0));
+    later.entry.continues || later.continues_outage || later.at - earlier.at <= FAILURE_GAP + timeout
 }
 
 /// Returns the holder after an event.

@@ -1,12 +1,12 @@
-//! Finds the holders, promotions, losses and pauses of a log that are not in a run.
+//! Finds the facts of a log for which a run has no place: other terms, pauses and outages.
 
-use super::check::Outcome;
+use super::compare::{Comparison, Mismatch};
 use super::draft::Draft;
-use super::incident::holder_after;
-use crate::Kind;
+use super::incident::{Incident, holder_after};
 use crate::formats::{Family, Nuance};
 use crate::history::{Event, History};
 use crate::time::{MINUTE, Millis, SECOND};
+use crate::{Fact, FactValue, Kind};
 
 /// Returns the time within which several lines can announce one acquisition. A database takes a while for its promotion.
 fn one_acquisition(history: &History) -> Millis {
@@ -21,24 +21,47 @@ struct Change {
     ends_term: bool,
 }
 
-/// Returns the events that the run lacks, in the order of time. [`Outcome::against`] has those of the run's own time
-/// that contradict it. Without an outcome, the run has only the first holder.
-pub(super) fn missing<'a>(draft: &Draft<'a>, outcome: Option<&Outcome>) -> Vec<&'a Event> {
-    let mut missing = Vec::new();
+/// Returns the facts that the run lacks, in the order of time, but failed requests last. [`Comparison::mismatches`] has
+/// those of the run's own time that contradict it.
+pub(super) fn missing<'a>(comparison: &Comparison<'a, '_>) -> Vec<Mismatch<'a>> {
+    let draft = comparison.draft;
+    let (mut missing, mut requests) = (Vec::new(), Vec::new());
     for (event, change) in changes(draft.history) {
-        let is_missing = if event.kind == Kind::Paused {
-            !has_pause(draft, event)
-        } else if event.kind == Kind::Demoted {
-            true
-        } else if draft.incident.is_some_and(|(incident, _)| std::ptr::eq(incident.event, event)) {
-            false
-        } else {
-            lacks_change(draft, outcome, event.at, &change)
+        let lacking = |fact| Mismatch::of_times(event, fact, Some(event.at), None);
+        let is_of_incident = |is_same: fn(&Incident<'a>) -> Option<&'a Event>| {
+            draft
+                .incident
+                .and_then(|(incident, _)| is_same(incident))
+                .is_some_and(|own| std::ptr::eq(own, event))
         };
-        if is_missing {
-            missing.push(event);
+        if event.kind == Kind::Paused {
+            missing.extend((!has_pause(draft, event)).then(|| Mismatch::of_truth(event, Fact::Pause, true)));
+        } else if event.kind == Kind::Demoted {
+            missing.push(lacking(Fact::Loss));
+        } else if is_of_incident(|incident| Some(incident.event))
+            || is_of_incident(|incident| incident.release)
+        {
+            continue;
+        } else if lacks_change(comparison, event.at, &change) {
+            missing.push(match change {
+                Change { ends_term: true, .. } => lacking(Fact::Loss),
+                Change { begins_term: true, .. } => lacking(Fact::Acquisition),
+                Change { holder, .. } => {
+                    comparison.of_holders(event, holder, comparison.run.holder_at(event.at))
+                }
+            });
+        } else if event.entry.nuance == Nuance::Release {
+            requests.push(Mismatch {
+                simulated: FactValue::None,
+                ..Mismatch::of_truth(event, Fact::Release, false)
+            });
+        } else if event.kind == Kind::Failsafe {
+            requests.push(Mismatch::of_truth(event, Fact::Failsafe, true));
+        } else if event.is_outage() {
+            requests.extend(comparison.outage(event));
         }
     }
+    missing.extend(requests);
     missing
 }
 
@@ -63,25 +86,24 @@ fn changes(history: &History) -> impl Iterator<Item = (&Event, Change)> {
     })
 }
 
-fn lacks_change(draft: &Draft, outcome: Option<&Outcome>, at: Millis, change: &Change) -> bool {
+fn lacks_change(comparison: &Comparison, at: Millis, change: &Change) -> bool {
+    let Comparison { draft, run } = comparison;
     // The acquisition with which the run begins.
-    let acquired = draft.incident.map_or(Some(draft.starts()), |(incident, _)| incident.acquired);
+    let acquired = draft.incident.map_or(Some(run.starts), |(incident, _)| incident.acquired);
     let differs_from = |holder: Option<usize>| change.holder.is_some_and(|shown| Some(shown) != holder);
-    match outcome {
-        Some(during) if during.checked.contains(&at) => {
-            let never_holds = change.holder.is_some_and(|shown| !during.holders.contains(&shown));
-            never_holds && acquired.is_none_or(|acquired| at > acquired)
-        }
-        Some(ended) if at > *ended.checked.end() => {
-            change.ends_term || change.begins_term || differs_from(ended.last_holder)
-        }
-        // Before the run, and in one without a fault, only its first holder has a term.
-        _ => {
-            let is_first_term = acquired
-                .is_some_and(|acquired| (0..=one_acquisition(draft.history)).contains(&(acquired - at)));
-            change.ends_term || (change.begins_term && !is_first_term) || differs_from(draft.holder())
-        }
+    // Before the run, and in one without an incident, only its first holder has a term.
+    if draft.incident.is_none() || at < comparison.first_checked() {
+        let is_first_term =
+            acquired.is_some_and(|acquired| (0..=one_acquisition(draft.history)).contains(&(acquired - at)));
+        return change.ends_term || (change.begins_term && !is_first_term) || differs_from(draft.holder());
     }
+    if at > run.ends {
+        return change.ends_term
+            || change.begins_term
+            || differs_from(run.holds.last().and_then(|last| last.party));
+    }
+    let never_holds = change.holder.is_some_and(|shown| run.holds_of(shown).next().is_none());
+    never_holds && acquired.is_none_or(|acquired| at > acquired)
 }
 
 /// Returns whether the fault is the pause that a line reports. Two monitors of a process can report one pause.

@@ -42,6 +42,8 @@ pub(crate) struct Entry {
     pub(crate) subject: Option<String>,
     /// Duration in the line: see [`Message::duration`](crate::formats::Message::duration).
     pub(crate) duration: Option<Millis>,
+    /// Time for which the request of client-go or Patroni waited in vain, if the line says that.
+    pub(crate) waited: Option<Millis>,
     /// See [`Message::closes`](crate::formats::Message::closes).
     pub(crate) closes: bool,
     /// True if events of the same series were left out just before this one.
@@ -77,6 +79,11 @@ pub(crate) struct Entries {
 }
 
 impl Entries {
+    /// Returns whether an earlier event of a writer gives context to its next one.
+    pub(super) fn knows(&self, writer: &Writer) -> bool {
+        self.series.iter().any(|series| *series[0].writer == *writer)
+    }
+
     pub(super) fn add(&mut self, mut entry: Entry) {
         let Some(index) = self.series.iter().position(|series| series[0].writer == entry.writer) else {
             if self.series.len() == WRITERS_MAX {

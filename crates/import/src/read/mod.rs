@@ -14,15 +14,16 @@ use self::lines::Lines;
 pub(crate) use self::prefix::{Dated, Stamp};
 pub(crate) use self::quote::Quote;
 pub(crate) use self::unread::Unread;
-use crate::formats::{self, Family, Lower, Message, Nuance, Reason};
+use self::unread::UnreadMessage;
+use crate::formats::{self, Concern, Family, Lower, Message, Nuance, Reason};
 use crate::history::History;
 use crate::settings::Settings;
-use crate::time::SECOND;
+use crate::time::{Millis, SECOND};
 use crate::{BYTES_MAX, Error, Import, Input, Kind, model};
 
 /// Lines after a failed request in which its cause can follow.
 const CONTINUATION_LINES: u64 = 3;
-/// Lines after a loss in which a program repeats it in its own words.
+/// Lines after a failed request or a loss in which a program repeats it in its own words, or reacts to it.
 const ECHO_LINES: u64 = 10;
 
 /// Reads logs and settings in chunks of any size. Its memory does not grow with the size of the inputs. To
@@ -49,12 +50,21 @@ struct Found {
     /// Writer of the latest event.
     writer: Option<Rc<Writer>>,
     /// Cause in a traceback since the latest event. Patroni prints it before its own message.
-    traceback: Option<(&'static Reason, Quote)>,
+    traceback: Option<Traceback>,
     /// True if a line since the latest event announces a switchover.
     is_requested: bool,
     /// Line of the latest loss in this input.
     loss: Option<u64>,
     has_lines_without_time: bool,
+}
+
+/// A line that can give the cause of the next failed request.
+struct Traceback {
+    reason: &'static Reason,
+    line: Quote,
+    waited: Option<Millis>,
+    /// The line as a warning that was not understood, in case no request takes its cause.
+    unread: Option<UnreadMessage>,
 }
 
 impl Reader {
@@ -117,12 +127,13 @@ impl Reader {
     fn end_input(&mut self) {
         std::mem::take(&mut self.lines).end(&mut |line| self.found.read(line));
         self.found.close();
-        let Found { inputs, settings, line, traceback, loss, .. } = &mut self.found;
+        self.found.drop_traceback();
+        let Found { inputs, settings, line, loss, .. } = &mut self.found;
         settings.end_block();
         if let Some(input) = inputs.last_mut() {
             (input.configured, input.preset) = (settings.configured.take(), settings.preset.take());
         }
-        (*line, *traceback, *loss) = (0, None, None);
+        (*line, *loss) = (0, None);
     }
 }
 
@@ -153,38 +164,67 @@ impl Found {
                 None => self.without_time(line, &lower, &message),
             };
         }
-        let (is_traceback, is_trouble) = (formats::is_traceback(&lower), formats::is_trouble(&lower));
-        let warner = formats::product_of_warning(line, &lower);
-        let is_notable = is_trouble || warner.is_some();
-        let stamp = (self.open.is_some() || is_notable).then(|| prefix::stamp(&lower, lower.len())).flatten();
+        self.other_line(line, &lower);
+        self.is_requested |= formats::fulfils_request(&lower);
+        self.settings.read(line, &lower, self.line);
+    }
+
+    /// Takes a line that is no event as the cause of a failed request, or as one that was not understood.
+    fn other_line(&mut self, line: &str, lower: &Lower) {
+        let is_recent = |line: Option<u64>| line.is_some_and(|line| self.line - line <= ECHO_LINES);
+        let concern =
+            formats::concern(line, lower, is_recent(self.unread.last().and_then(|unread| unread.trouble)));
+        let is_echo =
+            is_recent(self.loss) && lower.has_any(&["stopped leading", "expired", "lost", "no longer"]);
+        let is_traceback = formats::is_traceback(lower);
+        let stamp =
+            (self.open.is_some() || concern.is_some()).then(|| prefix::stamp(lower, lower.len())).flatten();
         let (number, quoted) = (self.line, self.is_quoting.then_some(line));
         let quote = || Quote::new(number, quoted, 0);
+        let mut is_cause = false;
         if let Some(open) = &mut self.open {
             // A collector gives each line of a traceback a time, and can show the newest line first.
             let is_earlier = |stamp: Stamp| (0..SECOND).contains(&(open.stamp.local - stamp.local));
             if !stamp.is_none_or(|stamp| is_traceback && is_earlier(stamp)) {
                 self.close();
             } else if open.kind == Kind::RequestFailed && open.reason.is_none() {
-                open.reason = formats::reason(&lower);
+                (open.reason, open.waited) = (formats::reason(lower), formats::waited(lower));
                 open.cause_line = open.reason.map(|_| quote());
+                is_cause = open.reason.is_some();
             }
         }
-        let reason = is_traceback.then(|| formats::reason(&lower)).flatten();
+        let reason = is_traceback.then(|| formats::reason(lower)).flatten();
+        let unread = match concern {
+            _ if is_cause => None,
+            Some(Concern::Warning) => Some(self.unread_message(None, line, lower)),
+            Some(Concern::Product(family)) => Some(self.unread_message(Some(family), line, lower)),
+            // Without a level and a time, the line is prose, source code or a part of a traceback.
+            Some(Concern::Trouble) if stamp.is_some() && reason.is_none() && !is_echo => {
+                Some(self.unread_message(None, line, lower))
+            }
+            Some(Concern::Trouble) | None => None,
+        };
         if let Some(reason) = reason {
-            self.traceback = Some((reason, quote()));
+            self.drop_traceback();
+            self.traceback =
+                Some(Traceback { reason, line: quote(), waited: formats::waited(lower), unread });
+        } else if let Some(message) = unread {
+            self.note_unread(message);
         }
-        let is_echo = self.loss.is_some_and(|loss| self.line - loss <= ECHO_LINES)
-            && formats::has_any(&lower, &["stopped leading", "expired", "lost", "no longer"]);
-        if is_notable && stamp.is_some() && reason.is_none() && !is_echo {
-            self.note_unread(if is_trouble { None } else { warner }, line, &lower);
+    }
+
+    fn drop_traceback(&mut self) {
+        if let Some(message) = self.traceback.take().and_then(|traceback| traceback.unread) {
+            self.note_unread(message);
         }
-        self.is_requested |= formats::fulfils_request(&lower);
-        self.settings.read(line, &lower, self.line);
     }
 
     /// Takes a message without a time as a part of the event before it, such as its exception.
     fn without_time(&mut self, line: &str, lower: &str, message: &Message<'_>) {
-        if message.nuance.needs_context() || message.kind == Kind::Paused {
+        if message.kind == Kind::Paused {
+            return self.note_unread(self.unread_message(None, line, lower));
+        }
+        if message.nuance.needs_context() {
             return;
         }
         let quote = self.quote(line, message.start);
@@ -196,10 +236,13 @@ impl Found {
                 (open.reason, open.duration) =
                     (open.reason.or(message.reason), open.duration.or(message.duration));
             }
-            Some(open) if matches!(open.kind, Kind::GaveUp | Kind::Stopped) && !message.kind.holds() => {}
+            Some(open)
+                if matches!(open.kind, Kind::GaveUp | Kind::Stopped)
+                    && !message.kind.holds()
+                    && message.nuance != Nuance::Release => {}
             _ => {
                 self.has_lines_without_time = true;
-                self.note_unread(None, line, lower);
+                self.note_unread(self.unread_message(None, line, lower));
             }
         }
     }
@@ -208,10 +251,15 @@ impl Found {
         Quote::new(self.line, self.is_quoting.then_some(line), message)
     }
 
-    fn note_unread(&mut self, family: Option<Family>, line: &str, lower: &str) {
-        let quote = self.quote(line, 0);
+    fn unread_message(&self, family: Option<Family>, line: &str, lower: &str) -> UnreadMessage {
+        // Other fields can fill the whole quote.
+        let message = ["\"msg\":", "\"message\":", " msg="].iter().find_map(|key| lower.find(key));
+        UnreadMessage::new(family, lower, self.quote(line, message.unwrap_or(0)))
+    }
+
+    fn note_unread(&mut self, message: UnreadMessage) {
         if let Some(unread) = self.unread.last_mut() {
-            unread.add(family, lower, quote);
+            unread.add(message);
         }
     }
 
@@ -219,9 +267,14 @@ impl Found {
         self.close();
         let Message { family, start, kind, reason, name, leader, subject, duration, closes, nuance } =
             message;
-        let traceback = self.traceback.take();
         let lacks_cause = (family, kind, reason) == (Family::Patroni, Kind::RequestFailed, None);
-        let (reason, cause_line) = if lacks_cause { traceback.unzip() } else { (reason, None) };
+        let (reason, cause_line, waited) =
+            match self.traceback.take_if(|_| lacks_cause && nuance != Nuance::Release) {
+                Some(traceback) => (Some(traceback.reason), Some(traceback.line), traceback.waited),
+                None if kind == Kind::RequestFailed => (reason, None, formats::waited(lower)),
+                None => (reason, None, None),
+            };
+        self.drop_traceback();
         let is_requested = std::mem::take(&mut self.is_requested) && kind == Kind::Acquired;
         if matches!(kind, Kind::GaveUp | Kind::Stopped) {
             self.loss = Some(self.line);
@@ -235,6 +288,17 @@ impl Found {
         {
             writer.process = process.or(last.process);
         }
+        if nuance == Nuance::OfLibrary && !self.entries.knows(&writer) {
+            self.note_unread(self.unread_message(Some(family), line, lower));
+        }
+        if let Some(unread) = self.unread.last_mut()
+            && matches!(
+                kind,
+                Kind::RequestFailed | Kind::Suspended | Kind::Paused | Kind::GaveUp | Kind::Stopped
+            )
+        {
+            unread.note_trouble(self.line);
+        }
         let writer = Rc::clone(self.writer.insert(Rc::new(writer)));
         self.open = Some(Entry {
             writer,
@@ -247,6 +311,7 @@ impl Found {
             leader: leader.map(str::to_owned),
             subject,
             duration,
+            waited,
             closes,
             continues: false,
             nuance: if is_requested { Nuance::Requested } else { nuance },

@@ -11,8 +11,23 @@ const PREFIX_BYTES_MAX: usize = 160;
 /// Characters that are shown of the start and of the end of a long line. Errors end with their cause.
 const SHOWN_CHARS: (usize, usize) = (140, 80);
 /// Parts of a word after which a secret can follow.
-const BEFORE_SECRET: [&str; 9] =
-    ["passw", "pwd", "secret", "token", "bearer", "apikey", "api_key", "authorization", "basic"];
+const BEFORE_SECRET: [&str; 15] = [
+    "passw",
+    "pwd",
+    "secret",
+    "token",
+    "bearer",
+    "apikey",
+    "api_key",
+    "api-key",
+    "accesskey",
+    "access_key",
+    "private_key",
+    "authorization",
+    "basic",
+    "cookie",
+    "digest",
+];
 const HIDDEN: &str = "…";
 
 /// A line of an input.

@@ -308,7 +308,7 @@ fn a_scenario_that_differs_from_the_log_says_so() {
         14:03:20 INFO: continue to run as a leader because failsafe mode is enabled and all members are accessible
         14:03:40 ERROR: Error communicating with DCS");
     assert_eq!(import.reproduced, Some(false));
-    assert!(import.sentences.iter().any(|sentence| sentence.starts_with("This differs from the log")));
+    assert!(import.sentences.iter().any(|sentence| sentence.starts_with("The run differs from the log")));
 }
 
 #[test]

@@ -4,6 +4,7 @@
 mod common;
 
 mod candidates;
+mod differences;
 mod evidence;
 mod formats;
 mod implied;
@@ -13,6 +14,7 @@ mod quoted;
 mod recorded;
 mod settings;
 mod silences;
+mod warnings;
 
 use document::Document;
 use import::Import;

@@ -16,6 +16,11 @@ pub(crate) fn read(inputs: &[(&str, &str)]) -> Import {
     let document = Document::parse(&import.document).unwrap();
     assert_eq!(document.scenario().unwrap().assumed.len(), import.assumed.len());
     assert_eq!(import.contradiction.is_some(), import.reproduced == Some(false));
+    assert_eq!(import.differences.first().map(|first| &first.event), import.contradiction.as_ref());
+    assert!(
+        import.differences.iter().all(|difference| difference.logged != difference.simulated),
+        "{inputs:?}"
+    );
     for assumed in &import.assumed {
         let mut changed = document.clone();
         assert!(document.at(&assumed.key).is_some(), "{assumed}");

@@ -5,20 +5,24 @@ mod session;
 
 use document::model::Library;
 
+use super::compare::LENGTH_TOLERANCE;
 use super::draft::{Key, Plan};
 use super::incident::{Ending, Incident};
 use super::timing::Timing;
 use crate::Kind;
 use crate::formats::{Family, Nuance, Reason};
-use crate::history::{Event, History};
+use crate::history::{Event, History, SILENCE_MAX};
 use crate::time::{HOUR, MINUTE, Millis, SECOND, clock, duration};
 
 /// Distance from a limit, so that a request at the limit is on the intended side.
 const STEP: Millis = 100;
 /// Longest fault whose length is assumed.
 pub(super) const FAULT_MAX: Millis = HOUR;
-/// Longest time without lines that counts as one pause. A longer one is taken for a gap in an excerpt.
-const PAUSE_MAX: Millis = 10 * MINUTE;
+const FAILED_RELEASE: &str = "A stop without a release stands for the release that failed.";
+/// Reasons for the start of an outage.
+const AFTER_ANSWER: &str = "The outage began between the last answer and the first request that failed.";
+const BY_SETTINGS: &str =
+    "No line shows the last answer before the outage. Its time follows from the settings.";
 
 /// A value, with the limits that the lines give it.
 #[derive(Clone, Copy)]
@@ -98,19 +102,30 @@ impl Planner<'_> {
                         None => !incident.failures.is_empty() && incident.acquired.is_some(),
                     }));
         let mut plans = outages;
+        // The lines can show a longer outage than a holder with these settings outlasts.
+        if let Some(silence) = incident.unanswered(timing.period)
+            && silence.answered + LENGTH_TOLERANCE < round - timing.period
+            && incident.outage().next().is_some()
+        {
+            plans.extend(self.outage(silence.answered, lost));
+        }
         if let Some(cycle) = incident.cycle
             && cycle.kind != Kind::Acquired
             && incident.was_silent(timing.period)
-            && (timing.ttl..PAUSE_MAX).contains(&(resumes - cycle.at))
+            && (timing.ttl..SILENCE_MAX).contains(&(resumes - cycle.at))
         {
-            let begins = Bounded::middle(cycle.at, cycle.at + timing.period);
-            plans.insert(0, self.pause(cycle.at, begins, Bounded::middle(resumes, resumes)));
+            let (mut renewed, mut begins) = (cycle.at, Bounded::middle(cycle.at, cycle.at + timing.period));
+            if cycle.kind == Kind::Leads {
+                // The cycle did not get as far as its renewal.
+                (renewed, begins.value) = (cycle.at + STEP - timing.period, cycle.at);
+            }
+            plans.insert(0, self.pause(renewed, begins, Bounded::middle(resumes, resumes)));
         }
         if was_paused {
             let latest = taken.unwrap_or(if is_client_go { resumes - 4 * timing.period } else { resumes });
             let (renewed, begins) = match incident
                 .renewed
-                .filter(|at| taken.is_none() && (timing.ttl..PAUSE_MAX).contains(&(resumes - at)))
+                .filter(|at| taken.is_none() && (timing.ttl..SILENCE_MAX).contains(&(resumes - at)))
             {
                 Some(renewed) => (renewed, Bounded::middle(renewed, renewed + timing.period)),
                 None => self.silence_before(latest, self.held()),
@@ -145,8 +160,12 @@ impl Planner<'_> {
                 ..plan.clone()
             }
         };
-        let without = with(false, lost, "No line shows that the holder released the lease after it gave up.");
         let failed = self.incident.release.map(|release| release.at);
+        let why = match failed {
+            Some(_) => FAILED_RELEASE,
+            None => "No line shows that the holder released the lease after it gave up.",
+        };
+        let without = with(false, lost, why);
         let stops = stopped.or(failed).unwrap_or(lost);
         let has_tried = releases || failed.is_some() || stops - lost > SECOND;
         // The model's lock service accepts a release that reaches it, so a rejected one is left out.
@@ -162,24 +181,33 @@ impl Planner<'_> {
         let (incident, timing) = (self.incident, self.timing);
         let first = incident.outage().next().unwrap_or(incident.event);
         let renewed = incident.renewed.filter(|at| first.at - at < timing.period + timing.deadline + SECOND);
+        let renewed = incident.unanswered(timing.period).map(|silence| silence.answered).or(renewed);
         let renewed = renewed.unwrap_or(timing.sent(first) - timing.period);
-        // client-go does not log the renewals between two outages.
+        // Unless client-go logs its renewals, there can be one between two failed requests.
         let limit = match self.history.family {
-            Family::ClientGo => renewed + timing.period + timing.deadline - SECOND,
+            Family::ClientGo if incident.first_cycle.is_none() => {
+                renewed + timing.period + timing.deadline - SECOND
+            }
             _ => Millis::MAX,
         };
         let last = incident.outage().rfind(|failure| failure.at < limit).unwrap_or(first);
         self.outage(renewed, last.at)
     }
 
-    fn partition(&self, renewed: Millis, [from, mode]: [Key; 2], begins: Bounded, ends: Bounded) -> Plan {
+    fn partition(
+        &self,
+        renewed: Millis,
+        [from, mode]: [Key; 2],
+        (begins, why_start): (Bounded, &str),
+        ends: Bounded,
+    ) -> Plan {
         let length = ends.since(begins);
         let why = match ends.to {
             Some(_) => "The outage ended between the last failed request and the next answer.",
             None => "No line shows when the outage ended.",
         };
         let why_start = match begins.from {
-            Some(_) => "The outage began between the last answer and the first request that failed.",
+            Some(_) => why_start,
             None => "No line shows when the outage began.",
         };
         let fault = vec![
@@ -257,14 +285,24 @@ impl Planner<'_> {
             self.plan("stop", self.renewal_before(at), at, vec![kind, Key::text("on", self.name()), start]);
         let releases = matches!(self.timing.client, Some(Library::KubeScheduler | Library::Patroni));
         let (has_released, why) = match (self.incident.release, self.incident.next) {
-            (Some(_), _) => (false, "A stop without a release stands for the release that failed."),
+            (Some(_), _) => (false, FAILED_RELEASE),
             (None, Some(next)) => {
                 (next.at - at < self.timing.ttl - self.timing.period, "This fits the time of the takeover.")
+            }
+            (None, None) if self.has_failed_in_stop(at) => {
+                (false, "Requests failed during the stop, so the release is taken to have failed, too.")
             }
             (None, None) => return vec![plan],
         };
         let key = Key::raw("release_on_terminate", has_released.to_string()).assumed(why);
         vec![Plan { worker: (releases != has_released).then_some(key).into_iter().collect(), ..plan }]
+    }
+
+    /// Returns whether the holder's last request in a stop that began at a time has failed.
+    fn has_failed_in_stop(&self, at: Millis) -> bool {
+        let mut lines =
+            self.history.of(self.incident.holder).filter(|event| (at..at + MINUTE).contains(&event.at));
+        lines.rfind(|event| event.is_outage() || event.kind.is_answer()).is_some_and(Event::is_outage)
     }
 
     fn replacement(&self) -> Vec<Plan> {

@@ -1,6 +1,6 @@
 //! Partitions that explain the failed requests of client-go and Patroni.
 
-use super::{Bounded, Planner, STEP};
+use super::{AFTER_ANSWER, BY_SETTINGS, Bounded, Planner, STEP};
 use crate::formats::Family;
 use crate::history::Event;
 use crate::model::draft::{Key, Plan};
@@ -43,13 +43,19 @@ impl Planner<'_> {
         let affected = || series.iter().filter(|(failures, _)| hits_all || is_holder(failures));
 
         let first = affected().map(|(failures, _)| failures[0].at).min().unwrap_or(Millis::MAX);
-        let latest = first.min(renewed + timing.period) - 1;
+        let unanswered = incident.unanswered(timing.period).filter(|silence| silence.from > renewed);
+        let latest =
+            first.min(renewed + timing.period).min(unanswered.map_or(first, |silence| silence.from)) - 1;
         let earliest =
             incident.renewed.filter(|at| (renewed - 2 * SECOND..latest).contains(at)).unwrap_or(renewed);
         let mut begins = Bounded::middle(earliest, latest.max(earliest + STEP));
         // The log can begin within the outage. Without a loss, the settings do not limit the start either.
         let held = history.of(incident.holder).rfind(|event| event.at < first && event.kind.holds());
+        let shown = incident.renewed.filter(|at| *at <= earliest);
+        begins.from = shown.or(begins.from);
+        let mut why_start = if shown.is_some() { AFTER_ANSWER } else { BY_SETTINGS };
         if incident.ending == Ending::Replaced {
+            why_start = AFTER_ANSWER;
             let own_first = incident.outage().next().map(|failure| failure.at.min(first));
             (begins.from, begins.to) = (held.map(|held| held.at), own_first);
         } else if held.is_none() || (is_kept && own.is_empty()) {
@@ -97,7 +103,7 @@ impl Planner<'_> {
         ];
         let partition = |value| {
             let ends = Bounded { value, from: Some(failed), to: answered };
-            self.partition(renewed, [from.clone(), mode.clone()], begins, ends)
+            self.partition(renewed, [from.clone(), mode.clone()], (begins, why_start), ends)
         };
         ends.into_iter().flatten().map(partition).collect()
     }

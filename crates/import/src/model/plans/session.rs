@@ -2,16 +2,31 @@
 
 use document::model::Library;
 
-use super::{Bounded, Planner, STEP};
-use crate::model::check::TICK;
+use super::{AFTER_ANSWER, BY_SETTINGS, Bounded, Planner, STEP};
+use crate::model::compare::TICK;
 use crate::model::draft::{Key, Plan};
 use crate::model::incident::{Ending, RECONNECT, endangers};
-use crate::time::{SECOND, clock, duration};
+use crate::time::{Millis, SECOND, clock, duration};
 use crate::{Cause, Kind};
 
 impl Planner<'_> {
     /// Returns faults of a session of ZooKeeper.
     pub(super) fn session(&self) -> Vec<Plan> {
+        let (incident, timing) = (self.incident, self.timing);
+        let cause = incident.failures.first().and_then(|first| first.entry.cause());
+        let is_closed = matches!(cause, Some(Cause::Closed | Cause::Refused));
+        let usual_silence = if is_closed { timing.period - STEP / 2 } else { timing.timeout };
+        let mut plans = self.session_faults(is_closed, usual_silence);
+        // A session lasts longest without a connection if that was closed just after an answer.
+        if incident.disconnected().is_some() && incident.silence().is_none() && cause != Some(Cause::Timeout)
+        {
+            plans.extend(self.session_faults(true, STEP));
+        }
+        plans
+    }
+
+    /// `usual_silence` is the time from the last answer to the first line, unless that line states it.
+    fn session_faults(&self, is_closed: bool, usual_silence: Millis) -> Vec<Plan> {
         let (incident, timing) = (self.incident, self.timing);
         let is_lost = incident.ending == Ending::Lost;
         let end = incident.at;
@@ -21,9 +36,7 @@ impl Planner<'_> {
         let answered =
             self.history.of(incident.holder).find(|event| event.kind == Kind::Connected && event.at >= end);
         let answered = answered.map(|event| event.at);
-        let is_closed =
-            first.is_some_and(|first| matches!(first.entry.cause(), Some(Cause::Closed | Cause::Refused)));
-        let usual_silence = if is_closed { timing.period - STEP / 2 } else { timing.timeout };
+        let cause = first.and_then(|first| first.entry.cause());
         let heard = incident.last_heard().unwrap_or(noticed - usual_silence);
         // A server ends a session only after a whole timeout, even if the client has not noticed the silence.
         let is_unnoticed =
@@ -57,14 +70,21 @@ impl Planner<'_> {
                 plans.push(pause);
             }
         }
-        let begins = match is_closed && !is_unnoticed {
-            true => Bounded::middle(noticed - STEP / 2, noticed),
-            false => Bounded::middle(heard, heard + timing.period),
+        let begins = if is_closed && !is_unnoticed {
+            // A refused connection is a new one, so the old one has ended earlier.
+            let from = (cause != Some(Cause::Refused)).then_some(noticed);
+            let why = "The outage began when the connection ended, which the client notices at once.";
+            (Bounded { value: noticed, from, to: Some(noticed) }, why)
+        } else {
+            (
+                Bounded::middle(heard, heard + timing.period),
+                if silence.is_some() { AFTER_ANSWER } else { BY_SETTINGS },
+            )
         };
         let from = Key::text("from", self.name())
             .assumed("The lines do not show whether the servers or the network failed.");
         let mode = Key::text("mode", if is_closed { "refused" } else { "silent" });
-        let mode = if is_closed || silence.is_some() {
+        let mode = if matches!(cause, Some(Cause::Closed | Cause::Refused)) || silence.is_some() {
             mode
         } else {
             mode.assumed("No line tells why the connection was lost.")

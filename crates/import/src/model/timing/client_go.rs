@@ -66,7 +66,9 @@ pub(super) fn timing(
         let is_openshift = of_openshift(*timeout).or(of_openshift(2 * timeout)).is_some();
         // The requests fail for too long for this timeout, but not for the default of RenewDeadline.
         let is_outlasted = (2 * timeout + SECOND..=10 * SECOND).contains(&failing_for);
-        !is_outlasted && (!is_round || failing_for >= timeout - SECOND || is_openshift)
+        // A request can use up its timeout only if RenewDeadline is longer.
+        let is_used_up = failures.iter().any(|failure| failure.entry.waited == Some(*timeout));
+        !is_outlasted && (!is_round || is_used_up || failing_for >= timeout - SECOND || is_openshift)
     };
     let of_timeout = timeout.filter(is_of_lease).map(|timeout| match timeout {
         10_000 if failing_for < SECOND => because(

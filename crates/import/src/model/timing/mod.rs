@@ -79,7 +79,8 @@ impl Timing {
 
     /// Returns the time at which a request that has failed was sent.
     pub(super) fn sent(&self, failure: &Event) -> Millis {
-        if failure.entry.cause() == Some(Cause::Timeout) { failure.at - self.timeout } else { failure.at }
+        let waited = self.timeout.max(failure.entry.waited.unwrap_or(0));
+        if failure.entry.cause() == Some(Cause::Timeout) { failure.at - waited } else { failure.at }
     }
 }
 

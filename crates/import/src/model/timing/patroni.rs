@@ -4,9 +4,9 @@ use document::model::{Library, PatroniTimeouts};
 
 use super::zookeeper::tick;
 use super::{Timing, Value, because, intervals, key, most_frequent};
-use crate::history::{Event, History};
+use crate::history::History;
 use crate::model::draft::Key;
-use crate::model::incident::{Ending, Incident};
+use crate::model::incident::{Ending, Incident, next_request};
 use crate::settings::Settings;
 use crate::time::{self, Millis, SECOND, duration, rounded, span};
 use crate::{Cause, Kind};
@@ -23,19 +23,48 @@ struct Attempts {
 }
 
 fn attempts(history: &History, incident: &Incident, period: Millis) -> Option<Attempts> {
-    // In failsafe mode and in pause mode, a leader goes on from one failed cycle to the next.
-    let goes_on = history.of(incident.holder).any(|event| event.kind == Kind::Failsafe)
-        || incident.outage().any(Event::shows_candidate);
-    if goes_on || !matches!(incident.ending, Ending::Lost | Ending::Kept) || incident.was_silent(period) {
+    if !matches!(incident.ending, Ending::Lost | Ending::Kept) {
+        return None;
+    }
+    let attempts = of_first_cycle(history, incident, period)
+        .or_else(|| of_last_cycle(incident, period))
+        .or_else(|| of_request(incident))?;
+    let longest = if attempts.have_run_out { 5 * time::MINUTE } else { time::MINUTE };
+    (3 * SECOND..=longest).contains(&attempts.lasted).then_some(attempts)
+}
+
+/// Returns the first failed cycle of a leader that goes on after it, as in failsafe mode and in pause mode.
+fn of_first_cycle(history: &History, incident: &Incident, period: Millis) -> Option<Attempts> {
+    let first = incident.outage().next()?;
+    let later = history.of(incident.holder).skip_while(|event| !std::ptr::eq(*event, first));
+    let result = later
+        .take_while(|event| !event.kind.is_answer() && event.kind != Kind::GaveUp)
+        .find(|event| event.kind == Kind::Failsafe || event.shows_candidate())?;
+    let last = incident.outage().rfind(|failure| failure.at <= result.at)?;
+    let cycle = history
+        .of(incident.holder)
+        .rfind(|event| event.kind == Kind::Leads && (first.at..last.at).contains(&event.at));
+    let lasted = rounded(last.at - next_request(cycle.or(incident.first_cycle)?, period), SECOND);
+    Some(Attempts { lasted, have_run_out: last.entry.cause() != Some(Cause::Error) })
+}
+
+fn of_last_cycle(incident: &Incident, period: Millis) -> Option<Attempts> {
+    // A long silence points to a pause, unless the leader has begun its cycle and kept its lock.
+    let is_in_cycle = incident.ending == Ending::Kept && incident.cycle?.kind == Kind::Leads;
+    if incident.was_silent(period) && !is_in_cycle {
         return None;
     }
     let last = incident.outage().next_back()?;
     let lasted = rounded(last.at - incident.attempts_begin(period)?, SECOND);
     // Patroni does not repeat a request after a conflict, or after every kind of error.
     let was_answered = last.entry.cause() == Some(Cause::Error) || !incident.failures.last()?.is_outage();
-    let have_run_out = incident.ending == Ending::Lost && !was_answered;
-    let longest = if have_run_out { 5 * time::MINUTE } else { time::MINUTE };
-    (3 * SECOND..=longest).contains(&lasted).then_some(Attempts { lasted, have_run_out })
+    Some(Attempts { lasted, have_run_out: incident.ending == Ending::Lost && !was_answered })
+}
+
+/// Returns the longest request, if it has waited for longer than the default allows a whole cycle.
+fn of_request(incident: &Incident) -> Option<Attempts> {
+    let lasted = rounded(incident.outage().filter_map(|failure| failure.entry.waited).max()?, SECOND);
+    (lasted > RETRY_TIMEOUT).then_some(Attempts { lasted, have_run_out: incident.ending == Ending::Lost })
 }
 
 /// Returns `retry_timeout` if no input states it. `room` is the longest one that a stated `ttl` allows.

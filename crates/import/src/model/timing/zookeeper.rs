@@ -5,7 +5,7 @@ use document::model::Library;
 use super::{Timing, Value, because, key};
 use crate::formats::Nuance;
 use crate::history::{Event, History, is_session_timeout, request_for};
-use crate::model::check::TICK;
+use crate::model::compare::TICK;
 use crate::model::draft::Key;
 use crate::model::incident::{Ending, Incident, RECONNECT, USUAL_SESSION};
 use crate::settings::Origin;
@@ -23,7 +23,7 @@ pub(super) fn tick(ttl: Millis) -> Key {
 /// Returns the default session timeout, or a longer one that the session needs to outlast a silence. It has done that
 /// only if the client has connected to it again.
 fn outlasting(incident: &Incident, needed: Millis) -> Millis {
-    if incident.has_reconnected && needed <= OUTLASTING_MAX {
+    if incident.reconnection.is_some() && needed <= OUTLASTING_MAX {
         needed.max(USUAL_SESSION)
     } else {
         USUAL_SESSION
@@ -71,6 +71,12 @@ fn implied(incident: &Incident) -> Option<Value> {
         _ => None,
     };
     let Some(silence) = silence else {
+        if let Some(disconnected) = incident.disconnected() {
+            let ttl = outlasting(incident, disconnected.length() + 2 * TICK);
+            let why =
+                "No line gives the session timeout. The session has outlasted the time without a connection.";
+            return if ttl == USUAL_SESSION { None } else { whole(ttl, why) };
+        }
         let time =
             suspended.filter(|time| incident.was_told() && (RECONNECT..USUAL_SESSION).contains(time))?;
         return whole(
@@ -110,7 +116,7 @@ fn rules_out(incident: &Incident, requested: Millis) -> bool {
     let has_noticed_sooner = if_running + SECOND / 2 < requested;
     let has_expired_sooner = incident.was_told() && incident.at - heard + SECOND < requested;
     let has_lasted_longer =
-        incident.ending == Ending::Kept && incident.has_reconnected && silence > requested + TICK;
+        incident.ending == Ending::Kept && incident.reconnection.is_some() && silence > requested + TICK;
     let has_usual_minimum = requested < 2 * TICK && rounded(if_running, SECOND / 10) == 2 * TICK;
     has_noticed_sooner || has_expired_sooner || has_lasted_longer || has_usual_minimum
 }
@@ -182,7 +188,7 @@ pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Op
         Some(_) => (Key::text("client", "curator-latch").assumed("A line names LeaderLatch or LeaderSelector."), timeout),
         None => (
             Key::text("renew.anchor", "failure").assumed(
-                "The lines do not show what the program does with its session. Here it holds a lock, and works until Curator reports LOST.",
+                "The import does not read what the program does with its session. Here it holds a lock, and works until Curator reports LOST.",
             ),
             timeout + ttl.0,
         ),

@@ -189,6 +189,8 @@ fn contradictions(import: &Import, first: &Real, later: Option<&Real>) -> Vec<St
     if import.reproduced != Some(false) {
         wrong.extend(unreported(import));
     }
+    let equal = import.differences.iter().filter(|difference| difference.logged == difference.simulated);
+    wrong.extend(equal.map(|difference| format!("no difference: {difference:?}")));
     let scenario = Document::parse(&import.document).unwrap().scenario().unwrap();
     let is_listed =
         import.inputs.iter().flat_map(|input| &input.lines).any(|line| line.used == LineUse::Missing);
@@ -231,7 +233,7 @@ fn is_true(event: &Observed, real: &Real, at: i64) -> bool {
     }
 }
 
-/// Returns the losses and acquisitions of the log that its run does not have.
+/// Returns the losses, acquisitions and failed requests of the log that its run does not have.
 fn unreported(import: &Import) -> Vec<String> {
     let scenario = Document::parse(&import.document).unwrap().scenario().unwrap();
     let run = scenario::simulate(&scenario);
@@ -239,11 +241,19 @@ fn unreported(import: &Import) -> Vec<String> {
         let is_own = |name: &str| name.trim_end_matches("-restarted") == party;
         run.facts.beliefs.iter().filter(|belief| is_own(run.topology.name(belief.worker))).collect::<Vec<_>>()
     };
+    let time = |at| millis(&scenario.local_start().unwrap().time_of_day(at));
     let is_absent = |event: &&Observed| match event.kind {
+        Kind::RequestFailed if matches!(event.cause, Some(Cause::Timeout | Cause::Refused)) => {
+            !run.facts.blocks.iter().any(|block| {
+                let until = block.until.map_or(i64::MAX, |until| time(until) + 3 * TIMEOUT);
+                (time(block.from) - 1_000..until).contains(&millis(&event.at))
+            })
+        }
         Kind::Acquired | Kind::Renewed => terms(&event.party).is_empty(),
-        Kind::GaveUp => !terms(&event.party).iter().filter_map(|belief| belief.ended).any(|(ended, _)| {
-            (millis(&scenario.local_start().unwrap().time_of_day(ended)) - millis(&event.at)).abs() <= TIMEOUT
-        }),
+        Kind::GaveUp => !terms(&event.party)
+            .iter()
+            .filter_map(|belief| belief.ended)
+            .any(|(ended, _)| (time(ended) - millis(&event.at)).abs() <= TIMEOUT),
         _ => false,
     };
     import.observed.iter().filter(is_absent).map(|event| format!("not in the run: {event:?}")).collect()
