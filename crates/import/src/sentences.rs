@@ -492,12 +492,15 @@ pub(crate) fn in_run(history: &History, mismatch: &Mismatch) -> String {
         (Fact::Holder, ..) => "nobody holds the lock then",
         (Fact::Acquisition, _, FactValue::Time(at)) => &format!("{party} acquires the lock at {at}"),
         (Fact::Acquisition, ..) => &format!("{party} does not acquire the lock then"),
+        (Fact::Loss, FactValue::None, FactValue::Time(at)) => {
+            &format!("{party} loses the lock at {at}, which no line shows")
+        }
         (Fact::Loss, _, FactValue::Time(at)) => &format!("{} term ends at {at}", possessive(party)),
         (Fact::Loss, ..) => &format!("{party} does not lose the lock"),
         (Fact::Expiry, _, FactValue::Time(at)) => &format!("the lock changes hands only at {at}"),
         (Fact::Expiry, ..) => "nobody takes the lock over",
         (Fact::Silence, FactValue::Millis(logged), FactValue::Millis(simulated)) => {
-            &format!("{party} has no answer for {}, not for {}", lasting(simulated), lasting(logged))
+            &format!("its time without an answer is {} instead of {}", lasting(simulated), lasting(logged))
         }
         (Fact::Outage, _, FactValue::Truth(true)) => &format!("{party} is cut off then"),
         (Fact::Outage | Fact::Silence, ..) => &format!("no request of {party} fails then"),

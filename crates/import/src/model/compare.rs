@@ -96,8 +96,9 @@ impl<'a> Comparison<'a, '_> {
             if is_later && !(is_open && matches!(event.kind, Kind::Follows | Kind::Acquired)) {
                 break;
             }
-            if let Some(silence) = unanswered.filter(|silence| std::ptr::eq(silence.line, event)) {
-                mismatches.extend(self.silence(silence, LENGTH_TOLERANCE));
+            let silence = unanswered.filter(|silence| std::ptr::eq(silence.line, event));
+            if let Some(mismatch) = silence.and_then(|silence| self.silence(silence, LENGTH_TOLERANCE)) {
+                mismatches.push(mismatch);
             } else if event.at >= from {
                 mismatches.extend(
                     self.activity(event).or_else(|| self.release(event)).or_else(|| self.of_kind(event)),
@@ -261,7 +262,22 @@ impl<'a> Comparison<'a, '_> {
         if !has_outage || self.lacks_timeout(event) {
             return Some(Mismatch::of_truth(event, Fact::Outage, true));
         }
+        if self.may_be_release(event) && self.run.releases(event.party, event.at) {
+            return Some(Mismatch::of_truth(event, Fact::Release, false));
+        }
         self.silence(stated?, LENGTH_TOLERANCE)
+    }
+
+    /// Returns whether a request of client-go has failed just after the loss, and no takeover shows more. New versions
+    /// begin a release with a read, whose failure has the same words as that of a renewal.
+    fn may_be_release(&self, event: &Event) -> bool {
+        self.incident().is_some_and(|incident| {
+            (self.draft.history.family, incident.ending, incident.holder)
+                == (Family::ClientGo, Ending::Lost, event.party)
+                && incident.next.is_none()
+                && std::ptr::from_ref(event) > std::ptr::from_ref(incident.event)
+                && event.at - incident.at <= self.draft.timing.deadline + TOLERANCE
+        })
     }
 
     /// Returns whether a renewal of client-go has timed out, while none fails in the run and the holder keeps its lock.

@@ -13,7 +13,7 @@ const FAILURE_GAP: Millis = 35 * SECOND;
 /// Longest time between two failed requests of one outage for ZooKeeper's client, which can be silent for a whole session.
 const SESSION_MAX: Millis = 30 * MINUTE;
 /// Longest time for which a request is taken to have waited, if its line gives no timeout.
-const REQUEST_MAX: Millis = 30 * SECOND;
+pub(super) const REQUEST_MAX: Millis = 30 * SECOND;
 /// Time by which a request can fail later than its period and its timeout explain.
 const REQUEST_SLACK: Millis = 5 * SECOND;
 /// Time after a loss in which a failed request still shows its cause.
@@ -78,7 +78,7 @@ pub(crate) struct Incident<'a> {
     pub(crate) renewed: Option<Millis>,
     /// The last line that shows it as the holder before its last failed request.
     pub(super) cycle: Option<&'a Event>,
-    /// The holder's last line before its first failed request, if that is a renewal or the start of a cycle.
+    /// The holder's last line before its first failed request, if that is a renewal or a part of a cycle.
     pub(super) first_cycle: Option<&'a Event>,
     /// The next acquisition by any party.
     pub(crate) next: Option<&'a Event>,
@@ -181,8 +181,11 @@ impl<'a> Incident<'a> {
                 std::ptr::from_ref(*other) < std::ptr::from_ref(first_failure) && !other.is_inferred
             })
             .find(|other| !matches!(other.kind, Kind::RequestFailed | Kind::Failsafe))
-            .filter(|other| {
-                matches!(other.kind, Kind::Leads | Kind::Renewed) && first_failure.at - other.at < SILENCE_MAX
+            .filter(|other| match other.kind {
+                Kind::Leads | Kind::Renewed => first_failure.at - other.at < SILENCE_MAX,
+                // An excerpt often has a promotion without the cycles after it.
+                Kind::Acquired => history.family == Family::Patroni && first_failure.at - other.at < MINUTE,
+                _ => false,
             });
         let since = acquired.max(renewed).unwrap_or(event.at - 10 * MINUTE);
         let next = history.events.iter().find(|next| {
@@ -353,6 +356,11 @@ fn change(history: &History) -> Option<(usize, Ending, &Event)> {
     let mut has_restarted = false;
     // A change that no acquisition shows.
     let mut implied = None;
+    let releases: Vec<&Event> =
+        history.events.iter().filter(|event| event.entry.nuance == Nuance::Release).collect();
+    let is_release_of = |release: &Event, stop: &Event| {
+        release.party == stop.party && (0..MINUTE).contains(&(release.at - stop.at))
+    };
     for event in &history.events {
         match (holder, event.kind) {
             (Some(old), Kind::ShutDown) if old == event.party => return Some((old, Ending::ShutDown, event)),
@@ -360,6 +368,10 @@ fn change(history: &History) -> Option<(usize, Ending, &Event)> {
             (None, Kind::ShutDown)
                 if history.family == Family::Patroni && event.entry.nuance != Nuance::OfDatabase =>
             {
+                return Some((event.party, Ending::ShutDown, event));
+            }
+            // Only a holder releases the lease.
+            (None, Kind::ShutDown) if releases.iter().any(|release| is_release_of(release, event)) => {
                 return Some((event.party, Ending::ShutDown, event));
             }
             (Some(old), Kind::Waiting | Kind::Follows) if old == event.party => {

@@ -62,8 +62,10 @@ pub(crate) fn import(history: &History, settings: &Settings) -> Result<Import, E
     let importable: Vec<&Event> =
         absent.iter().map(|mismatch| mismatch.event).filter(|event| event.kind != Kind::Demoted).collect();
     about.extend(importable.first().map(|first| {
+        let advice =
+            if incident.is_some() { " To simulate that part, import its lines on their own." } else { "" };
         format!(
-            "The scenario lacks a part of the log ({}): {}. To simulate that part, import its lines on their own.",
+            "The scenario lacks a part of the log ({}): {}.{advice}",
             lines(&importable),
             sentences::event_at(history, first)
         )
@@ -215,11 +217,12 @@ fn margins(draft: &Draft, outcome: &Outcome) -> Vec<String> {
             length(outcome.miss)
         ));
     }
+    // A bound is false if the lines show more of the fault than the run has.
     let length_of_fault = plan.fault.iter().find(|key| key.name == "for" && key.range[1].is_none());
     if let Some(key) = length_of_fault
         && let Some(least) = key.range[0].as_deref().and_then(time::parse_duration)
         && incident.advice.is_none()
-        && !outcome.is_too_short()
+        && !outcome.against.iter().any(|mismatch| matches!(mismatch.fact, Fact::Silence | Fact::Outage))
     {
         let known = if least < SECOND {
             format!("The log does not show how long the {} lasted", plan.fault_id)

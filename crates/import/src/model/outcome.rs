@@ -73,17 +73,7 @@ impl<'a> Outcome<'a> {
     /// Returns a key by which the better of two outcomes is the smaller one. A fault that is shorter than the lines show
     /// comes last, even if it gives the right end: it would make settings look safe that are not.
     pub(super) fn rank(&self, handicap: Millis) -> impl Ord + use<> {
-        (
-            self.is_too_short(),
-            !self.has_same_end,
-            self.miss == NEVER,
-            self.against.len(),
-            self.miss + handicap,
-        )
-    }
-
-    /// Returns whether the run has an answer in a time in which the log has none.
-    pub(super) fn is_too_short(&self) -> bool {
-        self.against.iter().any(|mismatch| mismatch.fact == Fact::Silence)
+        let is_too_short = self.against.iter().any(|mismatch| mismatch.fact == Fact::Silence);
+        (is_too_short, !self.has_same_end, self.miss == NEVER, self.against.len(), self.miss + handicap)
     }
 }

@@ -124,6 +124,10 @@ impl Simulated {
         let (mut longest, mut previous) = (0, time.start);
         for at in answers.chain([&time.end]) {
             (longest, previous) = (longest.max(at - previous), *at);
+            // The intervals between later renewals are no silence.
+            if self.fault.as_ref().is_none_or(|fault| *at >= fault.time.end) {
+                break;
+            }
         }
         longest
     }

@@ -28,6 +28,8 @@ const BEFORE_SECRET: [&str; 15] = [
     "cookie",
     "digest",
 ];
+/// Start of every JSON Web Token, such as that of a service account.
+const JWT_START: &str = "eyJ";
 const HIDDEN: &str = "…";
 
 /// A line of an input.
@@ -72,7 +74,7 @@ fn without_secrets(text: &str) -> String {
         }
         let is_key = has_any(&word.to_ascii_lowercase(), &BEFORE_SECRET);
         let has_value = word.trim_end_matches([':', '=']).contains([':', '=']);
-        let is_hidden = follows_key || (is_key && has_value) || has_any(word, &["://", "@"]);
+        let is_hidden = follows_key || (is_key && has_value) || has_any(word, &["://", "@", JWT_START]);
         shown.push_str(if is_hidden { HIDDEN } else { word });
         shown.push_str(&part[word.len()..]);
         follows_key = is_key && !has_value;

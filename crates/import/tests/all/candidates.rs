@@ -72,7 +72,10 @@ fn a_later_line_can_show_that_the_party_did_not_lead() {
         (&[(0.0, FORBIDDEN), (30.0, WAITING), (30.1, ACQUIRED)], "A"),
     ] {
         let import = timed(lines);
-        assert_holders(&import, &[holder]);
+        assert_eq!(holders(&import), [holder], "{}", import.document);
+        // The run begins after the failed requests.
+        let failures = import.observed.iter().filter(|event| event.kind == Kind::RequestFailed);
+        assert!(failures.eq(import.differences.iter().map(|difference| &difference.event)));
         assert!(!import.document.contains("[[fault]]"), "{}", import.document);
     }
 }

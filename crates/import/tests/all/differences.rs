@@ -94,6 +94,9 @@ fn a_wait_is_in_the_outage_whether_or_not_the_settings_allow_it() {
         (&[(10.0, OWNER), (55.0, SLOW), (56.0, LEADS)], true),
         (&[(40.0, read)], true),
         (&[(40.0, read), (40.0, DEMOTES)], true),
+        (&[(10.0, FAILED), (25.0, SLOW), (40.0, SLOW), (40.0, DEMOTES)], true),
+        (&[(0.0, LEADS), (40.0, DEMOTES)], true),
+        (&[(0.0, "INFO: promoted self to leader"), (40.0, FAILED)], true),
         (&[(40.0, used_up), (41.0, RENEWED)], true),
         (&[(0.0, LEADS), (70.0, FAILED)], false),
         (&[(0.0, RENEWED), (40.0, TIMED_OUT)], false),
@@ -175,6 +178,17 @@ fn a_release_that_has_failed_in_a_stop_frees_nothing() {
         assert!(is_released(&timed(&lines[..2])));
         let import = timed(&lines);
         assert!(!is_released(&import), "{}", import.document);
+        assert_eq!(import.reproduced, Some(true), "{:?}", import.sentences);
+    }
+}
+
+#[test]
+fn a_release_can_fail_at_its_read_or_be_the_only_sign_of_a_holder() {
+    let rejected =
+        "Failed to release lock: leases.coordination.k8s.io \"kube-scheduler\": the object has been modified";
+    for lines in [[(30.0, LOST), (30.1, TIMED_OUT)], [(30.0, STOPS), (30.1, rejected)]] {
+        let import = timed(&lines);
+        assert!(!is_released(&import) && holders(&import).len() > 1, "{}", import.document);
         assert_eq!(import.reproduced, Some(true), "{:?}", import.sentences);
     }
 }

@@ -77,7 +77,7 @@ fn the_last_renewal_gives_the_deadline_or_contradicts_the_settings() {
     assert_eq!([value(&import, "lock.renew_deadline"), value(&import, "lock.retry")], ["25s", "2s"]);
     assert!((0..=2_100).contains(&(millis(&value(&import, "fault.outage.at")) - millis("08:09:00"))));
     assert_eq!(import.reproduced, Some(true));
-    assert_eq!(contradicting_line(&one(&format!("{text}--leader-elect-renew-deadline=10s"))), Some(1));
+    assert_eq!(contradicting_line(&one(&format!("{text}--leader-elect-renew-deadline=10s"))), Some(3));
 }
 
 #[test]

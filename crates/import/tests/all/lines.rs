@@ -72,6 +72,8 @@ fn only_a_quoting_reader_returns_texts_and_it_hides_secrets() {
         r#"{"authToken":"hunter2"}"#,
         r#"Bearer hunter2"#,
         "root:hunter2@etcd",
+        "eyJhbGci.hunter2.c2ln",
+        "Cookie: hunter2",
     ] {
         let text =
             log(&[("00:00", LEADS), ("00:09", &format!("WARNING: odd {secret} thing")), ("00:20", DEMOTES)]);

@@ -1,6 +1,6 @@
 //! No timeout is fitted to a long silence, or taken from a request that later ones outlast.
 
-use import::{Import, Kind};
+use import::{Fact, Import, Kind};
 
 use crate::{holders, is_assumed, one, timed, value};
 
@@ -74,7 +74,11 @@ fn a_second_line_can_show_a_longer_session() {
 fn a_client_without_a_session_loses_none() {
     let import = timed(&[(0.0, &silent(40_002).replace("0x2b", "0x0"))]);
     assert!(import.observed.iter().all(|event| event.kind != Kind::GaveUp));
-    assert_eq!((&*value(&import, "lock.ttl"), import.reproduced), ("40s", None));
+    assert_eq!((&*value(&import, "lock.ttl"), holders(&import).len()), ("40s", 1));
+    assert_eq!(
+        import.differences.iter().map(|difference| difference.fact).collect::<Vec<_>>(),
+        [Fact::Outage]
+    );
 }
 
 #[test]

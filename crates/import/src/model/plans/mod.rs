@@ -105,7 +105,7 @@ impl Planner<'_> {
         // The lines can show a longer outage than a holder with these settings outlasts.
         if let Some(silence) = incident.unanswered(timing.period)
             && silence.answered + LENGTH_TOLERANCE < round - timing.period
-            && incident.outage().next().is_some()
+            && !was_paused
         {
             plans.extend(self.outage(silence.answered, lost));
         }

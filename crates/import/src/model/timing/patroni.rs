@@ -4,9 +4,11 @@ use document::model::{Library, PatroniTimeouts};
 
 use super::zookeeper::tick;
 use super::{Timing, Value, because, intervals, key, most_frequent};
+use crate::formats::Reason;
 use crate::history::History;
+use crate::model::compare::LENGTH_TOLERANCE;
 use crate::model::draft::Key;
-use crate::model::incident::{Ending, Incident, next_request};
+use crate::model::incident::{Ending, Incident, REQUEST_MAX, next_request};
 use crate::settings::Settings;
 use crate::time::{self, Millis, SECOND, duration, rounded, span};
 use crate::{Cause, Kind};
@@ -28,7 +30,8 @@ fn attempts(history: &History, incident: &Incident, period: Millis) -> Option<At
     }
     let attempts = of_first_cycle(history, incident, period)
         .or_else(|| of_last_cycle(incident, period))
-        .or_else(|| of_request(incident))?;
+        .or_else(|| of_requests(incident, period))
+        .or_else(|| of_demotion(incident, period))?;
     let longest = if attempts.have_run_out { 5 * time::MINUTE } else { time::MINUTE };
     (3 * SECOND..=longest).contains(&attempts.lasted).then_some(attempts)
 }
@@ -61,10 +64,27 @@ fn of_last_cycle(incident: &Incident, period: Millis) -> Option<Attempts> {
     Some(Attempts { lasted, have_run_out: incident.ending == Ending::Lost && !was_answered })
 }
 
-/// Returns the longest request, if it has waited for longer than the default allows a whole cycle.
-fn of_request(incident: &Incident) -> Option<Attempts> {
-    let lasted = rounded(incident.outage().filter_map(|failure| failure.entry.waited).max()?, SECOND);
-    (lasted > RETRY_TIMEOUT).then_some(Attempts { lasted, have_run_out: incident.ending == Ending::Lost })
+/// Returns what the failed requests alone show, if that is more than the default allows.
+fn of_requests(incident: &Incident, period: Millis) -> Option<Attempts> {
+    let is_lost = incident.ending == Ending::Lost;
+    let waited = incident.outage().filter_map(|failure| failure.entry.waited).max().unwrap_or(0);
+    let first = incident.outage().next()?;
+    let series = incident.outage().next_back()?.at - first.at + first.entry.waited.unwrap_or(0);
+    // The requests of other threads can fail a whole interval before the cycle begins.
+    let is_one_cycle = is_lost && series > period + RETRY_TIMEOUT + LENGTH_TOLERANCE;
+    let lasted = rounded(if is_one_cycle { series } else { waited }, SECOND);
+    (lasted > RETRY_TIMEOUT).then_some(Attempts { lasted, have_run_out: is_lost })
+}
+
+/// Returns the cycle that ends with a demotion, if no line shows its requests, and it is longer than the default allows.
+fn of_demotion(incident: &Incident, period: Millis) -> Option<Attempts> {
+    if !incident.failures.is_empty() || incident.reasons.contains(&Reason::GONE) {
+        return None;
+    }
+    let lasted = rounded(incident.unanswered(period)?.length(), SECOND);
+    (RETRY_TIMEOUT + LENGTH_TOLERANCE..=REQUEST_MAX)
+        .contains(&lasted)
+        .then_some(Attempts { lasted, have_run_out: true })
 }
 
 /// Returns `retry_timeout` if no input states it. `room` is the longest one that a stated `ttl` allows.
