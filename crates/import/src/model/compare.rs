@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use document::model::FaultKind;
 
 use super::draft::Draft;
-use super::incident::{Ending, Incident, RECONNECT, Silence};
+use super::incident::{Ending, Incident, Silence};
 use super::simulated::{Hold, NEVER, Simulated};
 use crate::formats::{Family, Nuance};
 use crate::history::Event;
@@ -97,7 +97,7 @@ impl<'a> Comparison<'a, '_> {
                 break;
             }
             let silence = unanswered.filter(|silence| std::ptr::eq(silence.line, event));
-            if let Some(mismatch) = silence.and_then(|silence| self.silence(silence, LENGTH_TOLERANCE)) {
+            if let Some(mismatch) = silence.and_then(|silence| self.silence(silence)) {
                 mismatches.push(mismatch);
             } else if event.at >= from {
                 mismatches.extend(
@@ -109,7 +109,7 @@ impl<'a> Comparison<'a, '_> {
             }
         }
         let reconnection = incident.and_then(Incident::disconnected);
-        mismatches.extend(reconnection.and_then(|silence| self.silence(silence, RECONNECT)));
+        mismatches.extend(reconnection.and_then(|silence| self.silence(silence)));
         mismatches
     }
 
@@ -265,7 +265,7 @@ impl<'a> Comparison<'a, '_> {
         if self.may_be_release(event) && self.run.releases(event.party, event.at) {
             return Some(Mismatch::of_truth(event, Fact::Release, false));
         }
-        self.silence(stated?, LENGTH_TOLERANCE)
+        self.silence(stated?)
     }
 
     /// Returns whether a request of client-go has failed just after the loss, and no takeover shows more. New versions
@@ -292,10 +292,10 @@ impl<'a> Comparison<'a, '_> {
         is_timeout && keeps_lock && !self.run.has_failed_renewal
     }
 
-    fn silence(&self, silence: Silence<'a>, tolerance: Millis) -> Option<Mismatch<'a>> {
+    fn silence(&self, silence: Silence<'a>) -> Option<Mismatch<'a>> {
         let Silence { line: event, answered, from, until } = silence;
         let simulated = self.run.longest_silence(event.party, answered..until) - (from - answered);
-        let tolerance = tolerance + if event.entry.stamp.is_coarse { SECOND } else { 0 };
+        let tolerance = LENGTH_TOLERANCE + if event.entry.stamp.is_coarse { SECOND } else { 0 };
         let value = |length: Millis| FactValue::Millis(length.max(0).unsigned_abs());
         (simulated + tolerance < silence.length()).then(|| Mismatch {
             event,
