@@ -1067,7 +1067,7 @@ export interface ImportedInput {
   lines?: ImportedLine[];
 }
 
-/** A line of an input. */
+/** A line of an input, without its text. */
 export interface ImportedLine {
   /** Number of the line in its input, from 1. */
   line: number;
@@ -1075,8 +1075,6 @@ export interface ImportedLine {
   use: LineUse;
   /** What was taken from the line. For one that was not understood, the number of similar ones, if any. */
   reading: string;
-  /** Text of a line that was not understood, shortened, and without what looks like a URL or a secret. Otherwise null. */
-  text: string | null;
 }
 
 /** An event that a line shows. */

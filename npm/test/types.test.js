@@ -100,7 +100,7 @@ test("every scenario has its golden trace, and all JSON matches its type", async
   const differing = await importLogs("08:00:00 State change: SUSPENDED\n08:20:00 State change: SUSPENDED\n09:20:00 State change: LOST\n09:20:01 WARN the lock is gone");
   checkType(types, seen, differing, "Import", "importLogs");
   assert.equal(differing.differences[0].fact, "outage");
-  assert.equal(differing.inputs[0].lines.at(-1).text, "09:20:01 WARN the lock is gone");
+  assert.equal(differing.inputs[0].lines.at(-1).use, "not-understood");
   checkType(types, seen, await run(imported.document), "Report", "an imported scenario");
   checkType(types, seen, await tune(imported.document, { survive: { outage: "30s" } }), "Tuning", "tune");
   checkType(types, seen, await compare(document, { locks: ["redis"] }), "LockTable", "compare");

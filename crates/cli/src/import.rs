@@ -16,7 +16,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
     if sizes.fold(0, u64::saturating_add) > BYTES_MAX {
         return Err(Error::TooLarge.into());
     }
-    let mut reader = Reader::quoting();
+    let mut reader = if args.format == Format::Json { Reader::new() } else { Reader::quoting() };
     for file in &args.files {
         let is_stdin = file == Path::new("-");
         let name = if is_stdin { "standard input".to_owned() } else { file.display().to_string() };

@@ -6,13 +6,8 @@ use crate::problems::{self, problem};
 
 /// A reader of logs and settings, like `fencepost import --json`.
 #[wasm_bindgen]
+#[derive(Default)]
 pub struct LogReader(import::Reader);
-
-impl Default for LogReader {
-    fn default() -> Self {
-        Self(import::Reader::quoting())
-    }
-}
 
 #[wasm_bindgen]
 impl LogReader {
@@ -40,7 +35,7 @@ impl LogReader {
     /// # Errors
     /// As in [`run`](crate::run).
     pub fn finish(&mut self) -> Result<String, String> {
-        let import = std::mem::take(self).0.finish().map_err(|error| as_problems(&error))?;
+        let import = std::mem::take(&mut self.0).finish().map_err(|error| as_problems(&error))?;
         Ok(import.to_json().to_string())
     }
 }

@@ -230,7 +230,7 @@ impl Cause {
 }
 
 impl Import {
-    /// Returns the result as `fencepost import --json` prints it. Of the texts of lines, it has only those that were not understood.
+    /// Returns the result as `fencepost import --json` prints it. It never has the text of a line.
     pub fn to_json(&self) -> Value {
         let observed = |event: &Observed| {
             json!({
@@ -238,10 +238,8 @@ impl Import {
                 "input": event.input, "date": event.date, "cause": event.cause.map(Cause::name),
             })
         };
-        let line = |line: &Line| {
-            let text = if line.used == LineUse::NotUnderstood { line.text.as_deref() } else { None };
-            json!({ "line": line.number, "use": line.used.name(), "reading": line.reading, "text": text })
-        };
+        let line =
+            |line: &Line| json!({ "line": line.number, "use": line.used.name(), "reading": line.reading });
         let differences = self.differences.iter().map(|Difference { event, fact, logged, simulated }| {
             json!({
                 "event": observed(event), "fact": fact.name(), "logged": logged.to_json(), "simulated": simulated.to_json(),

@@ -82,10 +82,7 @@ fn only_a_quoting_reader_returns_texts_and_it_hides_secrets() {
             import.inputs[0].lines.iter().filter_map(|line| line.text.as_deref()).collect();
         assert_eq!([texts[0], texts[2]], [0, 2].map(|index| text.lines().nth(index).unwrap()));
         assert!(texts[1].ends_with(" thing") && !texts[1].contains("hunter2"), "{}", texts[1]);
-        assert!(!import.document.contains("odd"));
-        let json = import.to_json();
-        assert_eq!(json["inputs"][0]["lines"][1]["text"], texts[1]);
-        assert!(!json.to_string().contains("no action"));
+        assert!(!format!("{}{}", import.document, import.to_json()).contains("odd"));
         assert!(one(&text).inputs[0].lines.iter().all(|line| line.text.is_none()));
     }
 }

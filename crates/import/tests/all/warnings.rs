@@ -39,7 +39,7 @@ fn warnings_of_any_logger_are_quoted_in_an_import_of_any_product() {
             for lines in [&[event, warning][..], &[event, warning, event]] {
                 let import = import(lines);
                 assert_eq!(unread(&import), [warning], "{event}");
-                assert_eq!(import.to_json()["inputs"][0]["lines"][1]["text"], warning);
+                assert_eq!(import.to_json()["inputs"][0]["lines"][1]["use"], "not-understood");
             }
         }
     }
