@@ -8,6 +8,7 @@
 
 mod chapter;
 mod evaluate;
+mod fault_end;
 mod hand;
 mod lanes;
 mod new_fault;
@@ -18,10 +19,11 @@ mod valid_document;
 
 pub use chapter::{Lost, MadeMove, is_shown_by, next_move, variant_of};
 pub use evaluate::{Evaluated, Simulate};
+pub use fault_end::moved_end;
 pub use hand::{Grip, Hand};
 pub use lanes::{Lane, LaneChange};
 pub use new_fault::{Aim, NewFault};
-pub use replace::{bring_back, has_work, replaced_fault, without_only_fault};
+pub use replace::{bring_back, has_only_written_fault, has_work, replaced_fault, without_only_fault};
 pub use room::with_room_for_fault;
 pub use step::{Editor, Effect, Input, Move};
 pub use valid_document::ValidDocument;

@@ -26,8 +26,12 @@ pub(crate) fn pressed(
     // Some keyboards need AltGr for brackets. Browsers report AltGr as Ctrl and Alt.
     let control = (event.ctrl_key() || event.meta_key()) && !event.get_modifier_state("AltGraph");
     match event.key().as_str() {
-        "z" if control && !event.shift_key() && !in_field(event) => session.undo(),
-        "z" | "Z" | "y" if control && !in_field(event) => session.redo(),
+        // Caps Lock changes the case, too.
+        "z" | "Z" if control && !event.shift_key() && !in_field(event) => session.undo(),
+        "z" | "Z" | "y" | "Y" if control && !in_field(event) => session.redo(),
+        // A held key would switch back and forth.
+        " " if event.repeat() && !taken => {}
+        "?" if event.repeat() && !in_field(event) => {}
         " " if !taken && !control => playback.toggle(),
         "?" if let Some(tabs) = tabs.filter(|_| !in_field(event)) => tabs.toggle(Tab::Legend),
         "," if !taken => session.step(false),
@@ -58,7 +62,7 @@ pub(crate) fn pressed(
 
 /// Returns true if the key went to a text field, which has its own undo.
 pub(crate) fn in_field(event: &ev::KeyboardEvent) -> bool {
-    is_within(event, "input:not([type=range]), textarea, [contenteditable]")
+    is_within(event, "input:not([type=range], [type=checkbox], [type=radio]), textarea, [contenteditable]")
 }
 
 fn is_within(event: &ev::KeyboardEvent, selector: &str) -> bool {

@@ -2,8 +2,10 @@
 //! the goal that it names.
 
 use document::Document;
-use document::model::StoreKind;
-use editor::{Lost, MadeMove, bring_back, is_shown_by, next_move, replaced_fault, variant_of};
+use document::model::{Fault, Scenario, StoreKind};
+use editor::{
+    Lost, MadeMove, bring_back, has_only_written_fault, is_shown_by, next_move, replaced_fault, variant_of,
+};
 use explore::PlaygroundGoal;
 use kernel::SimTime;
 use leptos::prelude::*;
@@ -30,12 +32,13 @@ pub(crate) fn goal_of(chapter: &Chapter) -> Option<usize> {
     PlaygroundGoal::index_of(chapter.goal?)
 }
 
+fn written(chapter: &Chapter) -> Option<Scenario> {
+    Document::parse_built_in(scenario::story(chapter.story)?.text)?.scenario().ok()
+}
+
 /// Returns the schedule of the page's playback. A chapter as it is written has its own narration.
 pub(crate) fn schedule(run: &Run, from: SimTime, until: SimTime) -> Schedule {
-    let is_played = |chapter: &&Chapter| {
-        let written = scenario::story(chapter.story).and_then(|story| Document::parse_built_in(story.text));
-        written.is_some_and(|written| written.scenario().is_ok_and(|written| written == run.scenario))
-    };
+    let is_played = |chapter: &&Chapter| written(chapter).is_some_and(|written| written == run.scenario);
     match PAGE_CHAPTERS.iter().filter(|chapter| !chapter.narration.is_empty()).find(is_played) {
         Some(chapter) => Schedule::narrated(run, from, until, chapter.narration),
         None => Schedule::with_failovers(run, from, until),
@@ -66,6 +69,8 @@ pub(crate) struct Chapters {
     pub(crate) is_guiding: Memo<bool>,
     /// `None` unless a chapter is guiding.
     pub(crate) stage: Memo<Option<Stage>>,
+    /// The faults of the guiding chapter, if one of the user can replace them.
+    replaceable: Memo<Vec<Fault>>,
     has_played: StoredValue<[bool; PAGE_CHAPTERS.len()]>,
     /// The playback that begins once the causes of the run are tested.
     next_playback: RwSignal<Option<fn(Playback)>>,
@@ -95,10 +100,18 @@ impl Chapters {
                 lesson.mark_chapter_as_seen(chapter);
             }
         });
+        let replaceable = Memo::new(move |_| {
+            let chapter = place.get().and_then(|place| PAGE_CHAPTERS.get(place));
+            match chapter {
+                Some(chapter) if chapter.replaces_fault && is_guiding.get() => {
+                    written(chapter).map(|written| written.fault).unwrap_or_default()
+                }
+                _ => Vec::new(),
+            }
+        });
         effect(move || {
-            session
-                .replaces_fault
-                .set_if_changed(stage.get().is_some_and(|stage| stage.chapter.replaces_fault));
+            let replaces = has_only_written_fault(&session.document.read(), &replaceable.read());
+            session.replaces_fault.set_if_changed(replaces);
         });
         let next_playback = RwSignal::new(None::<fn(Playback)>);
         // A new document or new steps end a playback, so it begins after both.
@@ -120,6 +133,7 @@ impl Chapters {
             variants,
             is_guiding,
             stage,
+            replaceable,
             has_played,
             next_playback,
         }
@@ -133,8 +147,14 @@ impl Chapters {
         PAGE_CHAPTERS.get(self.place.get()?)
     }
 
-    /// Opens the playground, or a chapter as it is written. A chapter plays the first time.
+    /// Opens the playground, or a chapter as it is written. A chapter plays the first time. The open one keeps its edits.
     pub(crate) fn open(self, place: usize) {
+        if self.place.get_untracked() == Some(place) && !self.lesson.is_open.get_untracked() {
+            if self.playback.is_running.get_untracked() {
+                self.playback.show_result();
+            }
+            return;
+        }
         self.lesson.open(false);
         self.playback.stop();
         let Some(chapter) = PAGE_CHAPTERS.get(place) else { return self.playground.open() };
@@ -208,16 +228,17 @@ impl Chapters {
         self.playback.replay_write();
     }
 
-    /// Returns true if the user's fault has replaced another one.
+    /// Returns true if the user's fault has replaced the chapter's.
     pub(crate) fn has_replaced_fault(self) -> bool {
-        self.session.replaces_fault.get() && replaced_fault(&self.session.document.read()).is_some()
+        replaced_fault(&self.session.document.read(), &self.replaceable.read()).is_some()
     }
 
     /// Brings that fault back, as one undo step.
     pub(crate) fn keep_both(self) {
         let open = self.session.document.get_untracked();
         let mut both = open.document.clone();
-        if replaced_fault(&open).is_some_and(|replaced| bring_back(&mut both, replaced).is_ok()) {
+        let replaced = replaced_fault(&open, &self.replaceable.read_untracked());
+        if replaced.is_some_and(|replaced| bring_back(&mut both, replaced).is_ok()) {
             self.session.commit_with_result(&both);
         }
     }

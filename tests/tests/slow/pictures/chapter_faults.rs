@@ -1,9 +1,6 @@
 //! Faults that are dragged and dropped in the chapters: the results of their starts, and the moves that follow them.
 
-use editor::{
-    Lane, Lost, NewFault, ValidDocument, bring_back, is_shown_by, next_move, replaced_fault, variant_of,
-    without_only_fault,
-};
+use editor::{Lane, Lost, NewFault, ValidDocument, is_shown_by, next_move, variant_of, without_only_fault};
 use explore::{CommonFault, DropLane, PickedFault, PlaygroundGoal};
 use fencepost_tests::case;
 use kernel::Span;
@@ -85,24 +82,6 @@ fn each_dropped_fault_does_damage_on_half_of_the_first_chapter() {
         let harmful = harmful.count();
         assert!(harmful >= 10, "{fault:?} on {on:?}: {harmful}");
     }
-}
-
-#[test]
-fn a_dropped_fault_replaces_the_only_one_until_both_are_kept() {
-    let enabled = |revision: &ValidDocument| -> Vec<String> {
-        run(revision).topology.faults.iter().map(|fault| fault.id.to_string()).collect()
-    };
-    let first = dropped(&open("early-expiry", None), CommonFault::Pause, Some("A"), Span::from_secs(2));
-    assert_eq!(enabled(&first), ["a-pause"]);
-    let second = dropped(&first, CommonFault::Pause, Some("B"), Span::from_secs(2));
-    assert_eq!(second.fault_ids(), ["a-pause", "b-pause"]);
-    assert_eq!(enabled(&second), ["b-pause"]);
-
-    let mut both = first.document.clone();
-    bring_back(&mut both, replaced_fault(&first).unwrap()).unwrap();
-    let both = first.followed_by(both).unwrap();
-    assert_eq!(enabled(&both), ["jump", "a-pause"]);
-    assert!(without_only_fault(&both).is_none() && replaced_fault(&both).is_none());
 }
 
 #[test]

@@ -27,7 +27,9 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
     let (is_reached, shows_hint, summary) =
         (playground.is_reached, RwSignal::new(false), DialogHandle::new());
     let go = move |place: usize| {
-        playground.go(place);
+        if place != playground.place.get_untracked() {
+            playground.go(place);
+        }
         shows_hint.set(false);
         focus_bar();
     };

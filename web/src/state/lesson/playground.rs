@@ -133,8 +133,11 @@ impl Playground {
         self.lesson.saved_progress.read().of(PLAYGROUND).answer_to(place).is_some()
     }
 
-    /// Opens the playground at the saved goal.
+    /// Opens the playground at the saved goal. If it is open, it stays as it is.
     pub(crate) fn open(self) {
+        if untrack(|| self.is_open.get() && self.session.has_original_title()) {
+            return;
+        }
         self.lesson.set_leading_chapter(None);
         self.open_at(self.place.get_untracked());
     }

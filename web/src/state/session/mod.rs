@@ -94,7 +94,7 @@ pub(crate) struct Session {
     /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is
     /// answered, or until the host page of a figure reveals it.
     pub(crate) hidden_after: RwSignal<Option<SimTime>>,
-    /// True in a chapter whose only fault a new one replaces.
+    /// True while a chapter has only its own fault, which a new one replaces.
     pub(crate) replaces_fault: RwSignal<bool>,
     /// Id of the selected fault.
     pub(crate) selected_fault: RwSignal<Option<String>>,
