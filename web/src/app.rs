@@ -36,6 +36,7 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::canvas::height_of;
+use crate::ui::double_click;
 use crate::ui::flow::Only;
 use crate::ui::format::px;
 use crate::ui::screen::Screen;
@@ -122,6 +123,7 @@ fn is_search_off() -> bool {
 fn connect_to_browser(session: Session) {
     let (tabs, lesson) = (OpenTab::from_context(), Lesson::from_context());
     let (playback, zoom) = (Playback::from_context(), Zoom::from_context());
+    double_click::act_once(&window());
     storage::save_changes(session, lesson);
     address::sync(session, tabs, lesson);
     transfer::listen(Importer::from_context());

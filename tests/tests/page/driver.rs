@@ -75,8 +75,13 @@ pub(crate) fn in_browser<Done: Future<Output = ()> + 'static>(
     let session = slot.session.take().unwrap_or_else(|| Session::start(browser));
     let is_reusable = LocalSet::new().block_on(&session.runtime, async {
         let address = site::serve(site).await;
-        let page =
-            Page { client: session.client.clone(), browser, address, has_changed_browser: Rc::default() };
+        let page = Page {
+            client: session.client.clone(),
+            browser,
+            address,
+            has_changed_browser: Rc::default(),
+            last_press: Rc::default(),
+        };
         let steps = page.clone();
         let run = tokio::task::spawn_local(async move {
             timeout(TEST_WITHIN, test(steps.clone())).await.expect("the test ends in time");

@@ -8,7 +8,9 @@ use fantoccini::actions::{
     WheelAction, WheelActions,
 };
 use fantoccini::key::Key;
+use serde_json::json;
 
+use crate::appearance::wait_two_frames;
 use crate::browser_commands::Touch;
 use crate::page::{Page, Rect};
 
@@ -18,6 +20,8 @@ pub(crate) const PAUSE: &str = "[data-fault='a-pause']";
 const STEP: Duration = Duration::from_millis(12);
 /// Time for which a finger rests after a movement. If it lifts sooner, Chromium starts a fling, and the next tap only ends that.
 const FINGER_REST: Duration = Duration::from_millis(100);
+/// Time and distance in pixels within which a second press can be part of a double click.
+const DOUBLE_CLICK: (Duration, f64) = (Duration::from_millis(550), 40.0);
 
 /// Type of pointer.
 #[derive(Clone, Copy, Debug)]
@@ -27,9 +31,14 @@ pub(crate) enum Pointer {
 }
 
 impl Page {
-    /// Presses the mouse button or touches the screen.
+    /// Presses the mouse button or touches the screen. Two presses never make a double click.
     pub(crate) async fn press(&self, pointer: Pointer, at: (f64, f64)) {
         self.stands_still().await;
+        if let Some(last) = self.last_press.replace(Some(at))
+            && (last.0 - at.0).hypot(last.1 - at.1) <= DOUBLE_CLICK.1
+        {
+            tokio::time::sleep(DOUBLE_CLICK.0).await;
+        }
         match pointer {
             Pointer::Mouse => {
                 self.mouse([move_to(at), PointerAction::Down { button: MOUSE_BUTTON_LEFT }]).await
@@ -67,6 +76,32 @@ impl Page {
         match pointer {
             Pointer::Mouse => self.mouse([PointerAction::Up { button: MOUSE_BUTTON_LEFT }]).await,
             Pointer::Finger => self.fingers(Touch::Up, &[]).await,
+        }
+    }
+
+    /// Double-clicks or double-taps an element in Chromium. The events have their own times, which no busy machine stretches.
+    pub(crate) async fn press_twice(&self, pointer: Pointer, css: &str) {
+        self.stands_still().await;
+        let (x, y) = self.place(css).await.middle();
+        let now = self.number("return Date.now() / 1000").await;
+        for (count, start) in [(1, now), (2, now + 0.15)] {
+            let events = match pointer {
+                Pointer::Mouse => ["mousePressed", "mouseReleased"].map(|kind| {
+                    let event =
+                        json!({ "type": kind, "x": x, "y": y, "button": "left", "clickCount": count });
+                    ("Input.dispatchMouseEvent", event)
+                }),
+                Pointer::Finger => [
+                    json!({ "type": "touchStart", "touchPoints": [{ "x": x, "y": y }] }),
+                    json!({ "type": "touchEnd", "touchPoints": [] }),
+                ]
+                .map(|event| ("Input.dispatchTouchEvent", event)),
+            };
+            for ((command, mut event), time) in events.into_iter().zip([start, start + 0.05]) {
+                event["timestamp"] = time.into();
+                self.devtools(command, event).await;
+            }
+            wait_two_frames(self).await;
         }
     }
 

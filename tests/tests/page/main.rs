@@ -26,6 +26,7 @@ mod session;
 mod site;
 
 mod accessibility;
+mod acting_once;
 mod animation;
 mod appearance;
 mod bands;

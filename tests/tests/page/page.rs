@@ -37,6 +37,8 @@ pub(crate) struct Page {
     pub(crate) address: String,
     /// Set if the test has changed more than its tab, so that the next test needs a new browser.
     pub(crate) has_changed_browser: Rc<Cell<bool>>,
+    /// Place of the latest press of a pointer.
+    pub(crate) last_press: Rc<Cell<Option<(f64, f64)>>>,
 }
 
 /// Position and size of an element in the window, in CSS pixels.

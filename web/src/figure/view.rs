@@ -25,6 +25,7 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::canvas::height_of;
+use crate::ui::double_click;
 use crate::ui::flow::Only;
 use crate::ui::menu::Menu;
 use crate::ui::scroll::reveal_opened;
@@ -62,6 +63,7 @@ pub(super) fn figure(
     app: Option<String>,
     fit: Fit,
 ) -> (Handles, impl IntoView + use<>) {
+    double_click::act_once(&theme_root);
     theme::provide_theme_root(theme_root.into());
     let session = Session::of(opened);
     let playback = Playback::new(session, timeline::schedule::Schedule::between);

@@ -27,9 +27,9 @@ pub(crate) fn PlaybackButtons() -> impl IntoView {
         |playing, paused| Signal::derive(move || if playback.playing.get() { playing } else { paused });
     view! {
         <div class="transport" role="group" aria-label="Playback">
-            <IconButton id="step-back" label="Previous step" icon=STEP_BACK on_press=move || playback.step(false) />
+            <IconButton id="step-back" label="Previous step" icon=STEP_BACK repeats=true on_press=move || playback.step(false) />
             <IconButton id="play" label=by_state("Pause", "Play") icon=by_state(STOP, PLAY) on_press=move || playback.toggle() />
-            <IconButton id="step-on" label="Next step" icon=STEP_ON on_press=move || playback.step(true) />
+            <IconButton id="step-on" label="Next step" icon=STEP_ON repeats=true on_press=move || playback.step(true) />
         </div>
     }
 }
@@ -62,8 +62,8 @@ pub(crate) fn ViewButtons() -> impl IntoView {
                 <Only when=move || zoom.is_zoomed_in()><Toggle id="follow" label="Follow" is_on=zoom.follows /></Only>
                 <button id="whole" class="chip" type="button" title="Fit the timeline to the steps" on:click=move |_| session.fit()>"Fit"</button>
             </span>
-            <IconButton id="farther" label="Zoom out" icon=FARTHER is_idle=is_whole on_press=move || zoom.step(false) />
-            <IconButton id="closer" label="Zoom in" icon=CLOSER on_press=move || zoom.step(true) />
+            <IconButton id="farther" label="Zoom out" icon=FARTHER is_idle=is_whole repeats=true on_press=move || zoom.step(false) />
+            <IconButton id="closer" label="Zoom in" icon=CLOSER repeats=true on_press=move || zoom.step(true) />
         </div>
     }
 }
@@ -76,8 +76,8 @@ pub(crate) fn EditButtons() -> impl IntoView {
         (Signal::derive(move || !session.can_undo()), Signal::derive(move || !session.can_redo()));
     view! {
         <div class="edits" role="group" aria-label="Edits">
-            <IconButton id="undo" label="Undo" icon=UNDO is_idle=is_first on_press=move || session.undo() />
-            <IconButton id="redo" label="Redo" icon=REDO is_idle=is_last on_press=move || session.redo() />
+            <IconButton id="undo" label="Undo" icon=UNDO is_idle=is_first repeats=true on_press=move || session.undo() />
+            <IconButton id="redo" label="Redo" icon=REDO is_idle=is_last repeats=true on_press=move || session.redo() />
         </div>
     }
 }

@@ -10,11 +10,14 @@ pub(crate) fn IconButton(
     #[prop(into)] label: Signal<&'static str>,
     #[prop(into)] icon: Signal<&'static str>,
     #[prop(into, default = false.into())] is_idle: Signal<bool>,
+    /// True if each click of a double click acts.
+    #[prop(optional)]
+    repeats: bool,
     #[prop(into)] on_press: Callback<()>,
 ) -> impl IntoView {
     view! {
         <button id=id class="icon-button" class:idle=is_idle type="button" aria-label=label title=label
-            on:click=move |_| on_press.run(())>
+            data-repeats=repeats on:click=move |_| on_press.run(())>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d=icon fill="currentColor" /></svg>
         </button>
     }

@@ -5,6 +5,7 @@ pub(crate) mod canvas;
 pub(crate) mod canvas_pen;
 pub(crate) mod colours;
 pub(crate) mod dialog;
+pub(crate) mod double_click;
 pub(crate) mod download;
 pub(crate) mod flow;
 pub(crate) mod focus;

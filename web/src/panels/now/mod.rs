@@ -57,8 +57,8 @@ pub(crate) fn Now(
     let is_moving = move || playback.is_running.get() || session.is_dragging();
     view! {
         <div class="now-steps">
-            <IconButton id="message-back" label="Previous message" icon=STEP_BACK on_press=move || step(false) />
-            <IconButton id="message-on" label="Next message" icon=STEP_ON on_press=move || step(true) />
+            <IconButton id="message-back" label="Previous message" icon=STEP_BACK repeats=true on_press=move || step(false) />
+            <IconButton id="message-on" label="Next message" icon=STEP_ON repeats=true on_press=move || step(true) />
             <p id="now-sentence" hidden=playback.shows_servers aria-live=move || if is_moving() { "off" } else { "polite" }>{move || system.read().sentence.clone()}</p>
         </div>
         <SystemPicture system />
