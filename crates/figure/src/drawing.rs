@@ -4,6 +4,7 @@
 use document::text::count;
 use scenario::Tone;
 use serde_json::json;
+use timeline::svg::in_ascii;
 use timeline::tone_style;
 
 use crate::control::Value;
@@ -133,7 +134,7 @@ impl Drawing {
         warnings
     }
 
-    /// Draws the remaining frames, and returns the HTML. It has no empty line, which would end it in Markdown.
+    /// Draws the remaining frames, and returns the HTML, in ASCII. It has no empty line, which would end it in Markdown.
     ///
     /// # Errors
     /// As in [`Self::advance`].
@@ -152,6 +153,7 @@ impl Drawing {
             &files.styles(),
             &(frames_element(&data) + &files.script()),
         )?;
+        let html = in_ascii(&html);
         check_size(html.len()).map(|()| html)
     }
 }

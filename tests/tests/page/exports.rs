@@ -282,16 +282,28 @@ async fn the_page_works_as_a_single_file(page: &Page) {
     page.click("#fence-switch").await;
     let edits = [("store.billing.kind", "unfenced")];
     page.shows_run_of("billing", None, &edits).await;
+    page.open_tab("words").await;
+    page.click("#save-file").await;
+    page.wait_for("the document", &false, async || downloads.read(&format!("{NAME}.toml")).is_empty()).await;
+    page.open_tab("setup").await;
     press(page, "save html").await;
     let name = &format!("{NAME}.html");
     page.wait_for("the file", &true, async || downloads.read(name).ends_with(b"</script>")).await;
     let file = downloads.0.join(name);
     page.client.goto(&format!("file://{}", file.display())).await.expect("the file opens");
     page.shown("the page", "return document.querySelector('#playhead') !== null").await;
+    assert_eq!(page.attr(".side-content", "id").await, "setup");
     page.shows_run_of("billing", None, &edits).await;
     page.click("#fence-switch").await;
     page.shows_run_of("billing", None, &[]).await;
+    for (button, content) in [("#learn-open", "#course"), ("#story", ".story-card")] {
+        page.click(button).await;
+        page.element(content).await;
+        assert_eq!(page.attrs("dialog a", "href").await, [""; 0]);
+        page.press_key(Key::Escape).await;
+    }
     let text = String::from_utf8(downloads.read(name)).expect("the file is text");
+    assert!(text.starts_with('\u{feff}'), "the byte order mark overrides the charset of a server");
     let title = played("billing", None, &[]).scenario.title;
     assert!(text.contains(&format!("<meta property=\"og:title\" content=\"{title}\">")));
 }

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 
+use crate::panels::export::file_name;
 use crate::state::session::{Draft, Session};
 
 /// Opens a file as a new scenario. If it is invalid, its readable parts become a draft.
@@ -74,6 +75,7 @@ pub(super) fn Editor() -> impl IntoView {
     let save = move |event: MouseEvent| {
         let link: web_sys::Element = event_target(&event);
         let text = js_sys::encode_uri_component(&written.get_untracked());
+        let _ = link.set_attribute("download", &file_name(session, "toml"));
         let _ = link.set_attribute("href", &format!("data:text/plain;charset=utf-8,{text}"));
     };
     view! {
@@ -82,7 +84,7 @@ pub(super) fn Editor() -> impl IntoView {
                 "Open file…"
                 <input id="open-file" class="visually-hidden" type="file" on:change=opened />
             </label>
-            <a id="save-file" class="chip" href="#" download="scenario.toml" on:click=save>"Save file"</a>
+            <a id="save-file" class="chip" href="#" on:click=save>"Save file"</a>
         </div>
         <div class="editor">
             <pre class="lines" aria-hidden="true" node_ref=lines>{numbers}</pre>

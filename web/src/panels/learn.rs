@@ -5,6 +5,7 @@ use scenario::{CourseLesson, LESSONS};
 
 use crate::state::lesson::{Lesson, Playground};
 use crate::ui::dialog::{Dialog, DialogHandle};
+use crate::ui::download::is_saved_page;
 
 /// Address of the book, whose front page is the essay.
 pub(super) const ESSAY: &str = "docs/";
@@ -38,8 +39,10 @@ pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {
             <h3>"Try it"</h3>
             <p class="hint">"Break a healthy system with a pause, a clock and a failover. Then repair it."</p>
             <button id="playground-open" type="button" class="chip main" on:click=play>"Open the playground"</button>
-            <h3>"Read"</h3>
-            <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 10 minutes."</p>
+            {(!is_saved_page()).then(|| view! {
+                <h3>"Read"</h3>
+                <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 10 minutes."</p>
+            })}
             <h3>"Take the lessons"</h3>
             <p class="hint">{format!("{} lessons, about an hour in all. The first one needs no knowledge of locks.", LESSONS.len())}</p>
             <button id="lesson-open" type="button" class="chip" hidden=move || !lesson.exists() on:click=open_own>"Lesson of the open scenario"</button>

@@ -21,6 +21,12 @@ pub(crate) fn file_name(title: &str, extension: &str) -> String {
     format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })
 }
 
+/// Returns true in a page that was saved as one file. It lacks the function of `index.html` that saves a page, and the
+/// files beside it.
+pub(crate) fn is_saved_page() -> bool {
+    !Reflect::has(&window(), &"offlinePage".into()).unwrap_or(false)
+}
+
 /// Creates a blob from a text.
 pub(crate) fn blob(text: &str, media_type: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();

@@ -26,7 +26,7 @@ pub use compact::{
 use image::SvgImage;
 pub use now::{NOW_WIDTH, now};
 pub use preview::{PREVIEW_WIDTHS, introduction, preview, preview_layout};
-pub use text::escaped;
+pub use text::{escaped, in_ascii};
 
 /// Default width of a picture in CSS pixels.
 pub const WIDTH: f64 = 1_000.0;
@@ -96,9 +96,9 @@ pub fn compared_svg(
 /// Start of the element with the link to the scenario of a picture.
 const LINK: &str = "<metadata><fencepost xmlns=\"urn:fencepost\" link=\"";
 
-/// Adds a link's fragment to a picture, so that the page can open the picture's scenario.
+/// Returns a picture as a file: [in ASCII](in_ascii), and with a link's fragment, so that the page can open its scenario.
 pub fn with_link(svg: &str, fragment: &str) -> String {
-    svg.replacen("</desc>\n", &format!("</desc>\n{LINK}{}\"/></metadata>\n", escaped(fragment)), 1)
+    in_ascii(&svg.replacen("</desc>\n", &format!("</desc>\n{LINK}{}\"/></metadata>\n", escaped(fragment)), 1))
 }
 
 /// Returns the fragment that [`with_link`] has added. Editors may have rewritten the element around it.

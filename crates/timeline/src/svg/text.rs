@@ -1,5 +1,7 @@
 //! Formatting for SVG: escapes text, breaks it into lines and writes short numbers.
 
+use std::fmt::Write as _;
+
 use document::text::words;
 
 use crate::model::labels::{shortened, width};
@@ -16,6 +18,20 @@ pub fn escaped(text: &str) -> String {
             '\t' | '\n' | '\r' => out.push(' '),
             '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => out.push(char::REPLACEMENT_CHARACTER),
             _ => out.push(c),
+        }
+    }
+    out
+}
+
+/// Replaces all characters outside ASCII in XML or HTML with references, so that the charset that a server declares does
+/// not matter. The scripts and styles of HTML cannot have references.
+pub fn in_ascii(markup: &str) -> String {
+    let mut out = String::with_capacity(markup.len());
+    for c in markup.chars() {
+        if c.is_ascii() {
+            out.push(c);
+        } else {
+            let _ = write!(out, "&#{};", u32::from(c));
         }
     }
     out

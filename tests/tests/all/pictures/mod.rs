@@ -2,6 +2,7 @@
 
 mod arrangements;
 mod arrows;
+mod edits;
 mod expiries;
 mod exports;
 mod focus;
@@ -15,4 +16,5 @@ mod protocol;
 mod receipts;
 mod roles;
 mod rulers;
+mod saved_files;
 mod schedule;

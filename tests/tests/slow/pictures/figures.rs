@@ -354,7 +354,7 @@ fn the_listing_marks_the_line_of_the_pause() {
             None
         ]
     );
-    assert!(figure.svg().unwrap().contains("← W1 paused"));
+    assert!(figure.svg().unwrap().contains("&#8592; W1 paused"));
 }
 
 #[test]

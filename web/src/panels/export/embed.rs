@@ -3,7 +3,7 @@
 use ::figure::controls;
 use document::text::capitalised;
 use leptos::prelude::*;
-use timeline::svg::escaped;
+use timeline::svg::{escaped, in_ascii};
 
 use super::file::File;
 use super::{ShareDialog, copy, file, save, taker};
@@ -11,6 +11,7 @@ use crate::browser::address;
 use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::Session;
 use crate::ui::dialog::DialogHandle;
+use crate::ui::download::is_saved_page;
 use crate::ui::options::Options;
 use crate::ui::theme::Theme;
 
@@ -62,9 +63,9 @@ fn FigureSection() -> impl IntoView {
         )
     };
     let save = move |_| {
-        session
-            .notice
-            .set(figure().and_then(|html| save(&html, "text/html", &file::name(session, "figure.html"))))
+        let Some(figure) = figure() else { return };
+        let page = page_of(&session.document.read_untracked().scenario.title, &figure);
+        session.notice.set(save(&page, "text/html", &file::name(session, "figure.html")));
     };
     view! {
         <section>
@@ -86,12 +87,21 @@ fn FigureSection() -> impl IntoView {
     }
 }
 
+/// Returns a page that has only this figure.
+fn page_of(title: &str, figure: &str) -> String {
+    format!(
+        "<!doctype html>\n<meta charset=\"utf-8\">\n\
+         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>{}</title>\n{figure}",
+        in_ascii(&escaped(title))
+    )
+}
+
 /// The element, and a frame with this page as a figure. Readers cannot reach a local page, so its frame has the saved file.
 #[component]
 fn LiveSection() -> impl IntoView {
     let session = Session::from_context();
     let (public, name) = (address::public(), file::name(session, File::Html.extension()));
-    let can_save = public.is_none() && file::can_save_page();
+    let can_save = public.is_none() && !is_saved_page();
     let hint = if public.is_some() {
         "The frame loads this page.".to_owned()
     } else if can_save {
@@ -107,8 +117,8 @@ fn LiveSection() -> impl IntoView {
     let source = format!("{}?figure#{link}", public.unwrap_or(name));
     let html = format!(
         r#"<iframe title="{}" src="{}" width="100%" height="720" style="border:0" loading="lazy"></iframe>"#,
-        escaped(&session.document.read_untracked().scenario.title),
-        escaped(&source)
+        in_ascii(&escaped(&session.document.read_untracked().scenario.title)),
+        in_ascii(&escaped(&source))
     );
     let (shown_element, shown, take) = (element.clone(), html.clone(), taker(File::Html));
     view! {

@@ -9,8 +9,10 @@ use timeline::svg::{self, SvgOptions};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
+use crate::browser::address;
 use crate::state::compare::Compare;
 use crate::state::session::Session;
+use crate::state::tab::OpenTab;
 use crate::state::zoom::Zoom;
 use crate::ui::download::file_name;
 
@@ -91,21 +93,22 @@ impl File {
 }
 
 /// Returns the file name: the words of the title, and of the variant.
-pub(super) fn name(session: Session, extension: &str) -> String {
+pub(crate) fn name(session: Session, extension: &str) -> String {
     let variant = session.choice.get_untracked().variant.unwrap_or_default();
     file_name(&format!("{} {variant}", session.document.read_untracked().scenario.title), extension)
 }
 
-/// Contents of the timelines.
+/// Contents of the timelines, and the open tab.
 #[derive(Clone, Copy)]
 pub(super) struct Shown {
     zoom: Zoom,
     compare: Compare,
+    tabs: OpenTab,
 }
 
 impl Shown {
     pub(super) fn from_context() -> Self {
-        Self { zoom: Zoom::from_context(), compare: Compare::from_context() }
+        Self { zoom: Zoom::from_context(), compare: Compare::from_context(), tabs: OpenTab::from_context() }
     }
 }
 
@@ -138,7 +141,7 @@ pub(super) async fn text(session: Session, shown: Shown, file: File) -> Option<S
         run.describe(&checked.document);
     }
     Some(match file {
-        File::Html => return offline_page(session).await,
+        File::Html => return offline_page(session, shown.tabs).await,
         File::Svg | File::Animated | File::Png => {
             picture(session, shown, svg::Theme::Both, file == File::Animated)
         }
@@ -153,18 +156,13 @@ pub(super) async fn text(session: Session, shown: Shown, file: File) -> Option<S
     })
 }
 
-/// Returns true if `index.html` has the function that saves the page.
-pub(super) fn can_save_page() -> bool {
-    Reflect::has(&window(), &"offlinePage".into()).unwrap_or(false)
-}
-
 /// Returns the page as one HTML file that opens the document. `index.html` has the function that does it.
-async fn offline_page(session: Session) -> Option<String> {
+async fn offline_page(session: Session, tabs: OpenTab) -> Option<String> {
     let function: Function = Reflect::get(&window(), &"offlinePage".into()).ok()?.dyn_into().ok()?;
     let (title, about) = session
         .document
         .with_untracked(|checked| (checked.scenario.title.clone(), checked.scenario.about.clone()));
-    let link = session.link().fragment();
+    let link = address::link(session, tabs);
     let page = function.call3(&JsValue::NULL, &title.into(), &about.into(), &link.into()).ok()?;
     JsFuture::from(page.dyn_into::<Promise>().ok()?).await.ok()?.as_string()
 }

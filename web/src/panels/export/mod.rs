@@ -18,6 +18,7 @@ use crate::ui::download;
 use crate::ui::menu::Menu;
 use crate::ui::theme::Theme;
 use embed::EmbedDialog;
+pub(super) use file::name as file_name;
 use file::{FILES, File, Shown};
 use picture_dialog::PictureDialog;
 
@@ -26,7 +27,7 @@ pub(super) fn Share() -> impl IntoView {
     let session = Session::from_context();
     let (tabs, compare) = (OpenTab::from_context(), Compare::from_context());
     // A page that was saved as HTML cannot save itself again.
-    let files = || FILES.into_iter().filter(|file| *file != File::Html || file::can_save_page());
+    let files = || FILES.into_iter().filter(|file| *file != File::Html || !download::is_saved_page());
     let (picture, embed) = (DialogHandle::new(), DialogHandle::new());
     view! {
         <PictureDialog handle=picture />

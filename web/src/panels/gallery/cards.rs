@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use super::GalleryContext;
 use crate::state::catalog::{StoryInfo, books};
+use crate::ui::download::is_saved_page;
 use crate::ui::signal::effect;
 use crate::ui::theme::Theme;
 
@@ -39,7 +40,7 @@ pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
         let (title, start) = (title.clone(), move |_| ctx.leave(|| ctx.lesson.start(name)));
         view! { <button type="button" class="chip" data-do="lesson" aria-label=move || format!("{}, {title}", text()) on:click=start>{text}</button> }
     });
-    let recorded = RECORDED.iter().find(|(story, _)| *story == name).map(|(_, on)| {
+    let recorded = RECORDED.iter().find(|(story, _)| *story == name && !is_saved_page()).map(|(_, on)| {
         view! { <a class="chip" href=format!("recorded/{name}.html") aria-label=format!("Recorded on {on}, {title}")>{format!("Recorded on {on}")}</a> }
     });
     view! {

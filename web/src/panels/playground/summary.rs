@@ -8,7 +8,7 @@ use crate::panels::learn::ESSAY;
 use crate::panels::new_scenario::NewDialog;
 use crate::state::lesson::Playground;
 use crate::ui::dialog::{Dialog, DialogHandle};
-use crate::ui::download::copied;
+use crate::ui::download::{copied, is_saved_page};
 
 /// Each repair with what it stops, and what it does not. The tests of `explore` have a run for each statement.
 const LESSONS: [(&str, &str); 5] = [
@@ -58,7 +58,7 @@ pub(super) fn Summary(handle: DialogHandle, new: NewDialog) -> impl IntoView {
             <p id="playground-unneeded" aria-live="polite">{unneeded_cards}</p>
             <div class="chips">
                 <button id="playground-own" type="button" class="chip main" on:click=describe>"Describe your own system"</button>
-                <a class="chip" href=ESSAY>"Read the essay"</a>
+                {(!is_saved_page()).then(|| view! { <a class="chip" href=ESSAY>"Read the essay"</a> })}
                 <button id="playground-share" type="button" class="chip" on:click=share>"Copy a link to the playground"</button>
             </div>
             <p class="hint" role="status">{status}</p>
