@@ -75,7 +75,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(Typing::default());
     provide_context(Screen::new());
     let (playback, compare, tabs) =
-        (Playback::new(session, chapters::schedule), Compare::new(session), OpenTab::new());
+        (Playback::new(session, chapters::schedule), Compare::new(session), OpenTab::new(session.scope));
     let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);
     provide_context(compare);
@@ -126,9 +126,14 @@ fn connect_to_browser(session: Session) {
     double_click::act_once(&window());
     storage::save_changes(session, lesson);
     address::sync(session, tabs, lesson);
+    effect(move || lesson.save_whether_open());
     transfer::listen(Importer::from_context());
+    let selection = Selection::from_context();
     let _ = window_event_listener(ev::keydown, move |event| {
-        keys::pressed(&event, session, playback, zoom, Some(tabs))
+        // The run of a cell hides the timeline that plain keys act on.
+        if selection.shown.read_untracked().is_none() || event.ctrl_key() || event.meta_key() {
+            keys::pressed(&event, session, playback, zoom, Some(tabs));
+        }
     });
     let title = Memo::new(move |_| session.document.read().scenario.title.clone());
     effect(move || document().set_title(&format!("{} · Fencepost", title.read())));

@@ -21,7 +21,6 @@ journey! {
     every_drop_fits_a_phone,
     the_playhead_appears_when_it_is_used,
     a_clock_offset_is_dragged,
-    a_lease_is_not_carried_over_to_another_library,
 }
 
 async fn every_drop_fits_a_phone(page: &Page) {
@@ -59,22 +58,6 @@ async fn a_clock_offset_is_dragged(page: &Page) {
     page.keys(".offset", &fantoccini::key::Key::Up).await;
     page.wait_for("the offset", &"-6000".to_owned(), async || page.attr(".offset", "aria-valuenow").await)
         .await;
-}
-
-async fn a_lease_is_not_carried_over_to_another_library(page: &Page) {
-    use document::new_document::LockChoice;
-    let index = |name: &str| LockChoice::all().iter().position(|lock| lock.name == name).unwrap().to_string();
-    page.click("#new-open").await;
-    page.choose("#new-library", &index("patroni")).await;
-    page.keys("#new-lease", "45s").await;
-    assert!(page.attrs("#new-lock option", "value").await.contains(&index("patroni:consul")));
-    page.choose("#new-library", &index("redis-py")).await;
-    page.wait_for("no lease", &String::new(), async || page.value("#new-lease").await).await;
-    assert!(!page.attrs("#new-lock option", "value").await.contains(&index("patroni:consul")));
-    // The search also chooses a workload that fits.
-    page.keys("#new-search", "oban").await;
-    page.wait_for("Oban", &index("oban"), async || page.value("#new-lock").await).await;
-    page.click("#new-close").await;
 }
 
 #[test]

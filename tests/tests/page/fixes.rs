@@ -62,7 +62,8 @@ fn the_table_of_the_first_chapter_is_in_view_and_each_cell_shows_its_run() {
         page.screenshot("look-fixes-cell").await;
         page.press_key(Key::Escape).await;
         page.shown("the scenario", "return document.querySelector('#cell-run') === null").await;
-        assert_eq!(page.strings(state, vec![]).await, before);
+        page.wait_for("the address and the storage", &before, async || page.strings(state, vec![]).await)
+            .await;
         page.cannot_undo().await;
 
         // The window of WebKitGTK cannot be as narrow as a phone.

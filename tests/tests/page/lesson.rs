@@ -184,6 +184,8 @@ fn a_lesson_is_left_and_entered_again_where_one_was() {
             "the question was answered before"
         );
         page.choose_story("dynamodb-item").await;
+        page.element("#lesson[hidden]").await;
+        page.open_lesson().await;
         at_step(&page, "dynamodb-item", 4).await;
         // A new scenario has no lesson.
         page.click("#new-open").await;
@@ -245,12 +247,12 @@ fn every_task_has_its_field_in_the_lesson() {
         for story in sweeps::part_of(LESSONS.iter().map(|lesson| lesson.story)) {
             let all = steps(story);
             let progress = format!(
-                "localStorage['fencepost-lessons'] = 'open\\n{story} {} {}'",
+                "localStorage['fencepost-lessons'] = '\\n{story} {} {}'",
                 all.len() - 1,
                 "?".repeat(all.len() - 1)
             );
             page.run(&progress, vec![]).await;
-            page.visit(&format!("#v=1&story={story}")).await;
+            page.visit(&format!("#v=1&story={story}&tab=lesson")).await;
             at_step(&page, story, all.len() - 1).await;
             let in_view = "const subject = document.querySelector('.lesson-subject'), { top, bottom } = subject.getBoundingClientRect();
                 const room = document.querySelector('.timelines').getBoundingClientRect();

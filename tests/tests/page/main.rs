@@ -73,6 +73,7 @@ mod messages;
 mod move_time;
 mod one_screen;
 mod outcomes;
+mod ownership;
 mod page_in_frame;
 mod plain_words;
 mod playground;

@@ -83,7 +83,7 @@ impl Page {
         wait_two_frames(self).await;
     }
 
-    /// Returns to `billing` as after a load, without the user's scenarios. The theme and a lesson stay as they are.
+    /// Returns to `billing` as after a load, without the user's scenarios. The theme and the progress stay as they are.
     pub(crate) async fn start_over(&self) {
         let clear = "document.activeElement.blur();
             for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close();

@@ -81,7 +81,7 @@ async fn values_that_break_a_rule_have_a_reason_and_no_figures(page: &Page) {
 
 async fn a_link_restores_a_goal_and_its_conflict(page: &Page) {
     page.run("location.hash = 'v=1&story=kubernetes&tab=tune,job:30s,takeover:20s'", vec![]).await;
-    let said = "return document.querySelector('#goal-said')?.textContent.startsWith('No settings meet this goal. The client renews')";
+    let said = "return document.querySelector('#goal-said')?.textContent.startsWith('This goal does not apply. The client renews')";
     page.shown("the conflict", said).await;
     assert_eq!(page.prop("#goal-takeover", "value").await, "20s");
     page.fill(LEASE, "20s").await;

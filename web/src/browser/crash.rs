@@ -33,7 +33,7 @@ fn on_panic(info: &PanicHookInfo<'_>) {
     });
     if let Some(checked) = &now {
         Start::recover(good.map(|good| good.document.to_toml()), &checked.document.to_toml());
-        address::write("", None); // The reload must not open the document that crashed.
+        address::clear(); // The reload must not open the document that crashed.
     }
     show_crash_screen(&message, again.as_deref());
 }

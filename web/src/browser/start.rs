@@ -1,6 +1,7 @@
 //! Reads what the page starts with: its address, its storage, and the scripts of its Web Workers.
 
 use leptos::prelude::{GetUntracked as _, document, window};
+use scenario::link::Link;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 
@@ -12,7 +13,12 @@ use crate::state::session::Session;
 
 /// Opens the link in the address; without one, the saved document or the first story.
 pub(crate) fn open_session() -> Result<Session, String> {
-    Session::resume(address::requested(), storage::take_reloaded_id().or_else(address::requested_id))
+    let reloaded = storage::take_reloaded_id();
+    match &address::stored_stops()[..] {
+        // The address is that of a run in the scenario's place.
+        [own, _, ..] => Session::resume(Some(Link::parse(&own.fragment)), own.id.clone()),
+        _ => Session::resume(address::requested(), reloaded.or_else(address::requested_id)),
+    }
 }
 
 /// Continues the introduction, which a script in `index.html` starts on a first visit.

@@ -27,7 +27,7 @@ pub(super) fn Clocks() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     // Hosts whose check box differs from its default.
-    let toggled = RwSignal::new(Vec::<String>::new());
+    let toggled = session.scope.signal::<Vec<String>>();
     let readings = RwSignal::new(false);
     let hosts =
         Memo::new(move |_| Shared::new(cards(&session.run.read(), &|member| ctx.hue(member.process))));

@@ -5,7 +5,6 @@ use document::text::capitalised;
 use document::{Owner, Path, Value};
 use import::{FORMATS, Input, Line};
 use leptos::ev::{Event, SubmitEvent};
-use leptos::html;
 use leptos::prelude::*;
 use web_sys::HtmlInputElement;
 
@@ -141,13 +140,9 @@ fn field(ValidDocument { document, scenario, .. }: &ValidDocument, path: Path) -
 #[component]
 fn Form() -> impl IntoView {
     let importer = Importer::from_context();
-    let area = NodeRef::<html::Textarea>::new();
     let read = move |event: SubmitEvent| {
         event.prevent_default();
-        if let Some(area) = area.get_untracked() {
-            importer.read_text(&area.value());
-            area.set_value("");
-        }
+        importer.read_text(&importer.typed.get_untracked());
     };
     let chosen = move |event: Event| {
         let input: HtmlInputElement = event_target(&event);
@@ -156,7 +151,8 @@ fn Form() -> impl IntoView {
     };
     view! {
         <form on:submit=read>
-            <textarea id="import-text" aria-label="Log or settings" rows="4" required node_ref=area
+            <textarea id="import-text" aria-label="Log or settings" rows="4" required
+                prop:value=importer.typed on:input=move |event| importer.typed.set(event_target_value(&event))
                 spellcheck="false" autocapitalize="off" autocomplete="off" wrap="off"></textarea>
             <div class="chips">
                 <button type="submit" id="import-read" class="chip">"Read text"</button>

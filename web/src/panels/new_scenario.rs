@@ -4,6 +4,7 @@ use document::model::{Client, Scenario};
 use document::new_document::{INCIDENTS, Incident, LockChoice, STORES, System, WORKERS_MAX, Workload};
 use document::{Document, Dur, Path, StoreKey, WorkerKey};
 use kernel::Span;
+use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use scenario::listing;
 
@@ -15,28 +16,57 @@ use crate::ui::options::Options;
 use crate::ui::shared::Shared;
 use crate::ui::signal::effect;
 
-/// The answers, with the durations as they were typed.
+/// The answers as they were given. One that does not fit the lock stays, and counts again with a lock that it fits.
 #[derive(Clone)]
 struct Form {
     system: System,
+    /// While it finds a product, that takes the place of the lock.
+    search: String,
     job: String,
     every: String,
     give_up: String,
 }
 
 impl Form {
-    fn new(workload: Workload) -> Self {
+    fn new() -> Self {
         Self {
-            system: System::new(workload),
+            system: System::new(Workload::ScheduledJob),
+            search: String::new(),
             job: String::new(),
             every: String::new(),
             give_up: String::new(),
         }
     }
 
+    /// Returns the choices that the form shows.
+    fn shown(&self) -> System {
+        let mut system = self.system.clone();
+        if let Some((lock, _)) = LockChoice::search(&self.search) {
+            take_lock(&mut system, lock);
+        }
+        system.choose_lock(system.lock);
+        system
+    }
+
+    /// Makes the product that the search has found an answer.
+    fn take_found(&mut self) {
+        let shown = self.shown();
+        (self.system.lock, self.system.workload) = (shown.lock, shown.workload);
+    }
+
+    /// Changes an answer. The search ends if it no longer names the lock.
+    fn answer(&mut self, change: &dyn Fn(&mut System)) {
+        self.take_found();
+        let lock = self.system.lock;
+        change(&mut self.system);
+        if self.system.lock.name != lock.name {
+            self.search.clear();
+        }
+    }
+
     /// Leaves out the answers to questions that are hidden.
     fn document(&self) -> Result<Shared<ValidDocument>, String> {
-        let mut system = self.system.clone();
+        let mut system = self.shown();
         system.job = duration(&self.job)?;
         if system.lock.has_lease() {
             system.lease = normalize_duration(&system.lease);
@@ -57,6 +87,18 @@ impl Form {
             .map(Shared::new)
             .map_err(|problems| problems.to_string())
     }
+}
+
+/// Chooses a lock and, if need be, a workload that fits it.
+fn take_lock(system: &mut System, lock: &'static LockChoice) {
+    if !lock.fits(system.workload) {
+        system.workload = lock.workload;
+    }
+    system.lock = lock;
+}
+
+fn choose_lock(system: &mut System, value: usize) {
+    take_lock(system, &LockChoice::all()[value]);
 }
 
 fn duration(text: &str) -> Result<Option<Span>, String> {
@@ -195,7 +237,7 @@ fn choose_incident(system: &mut System, value: usize) {
 fn choose_workload(system: &mut System, value: usize) {
     let usual = System::new(Workload::ALL[value]);
     if system.lock.name == system.workload.text().lock || !system.lock.fits(usual.workload) {
-        system.choose_lock(usual.lock);
+        system.lock = usual.lock;
     }
     system.workload = usual.workload;
 }
@@ -209,21 +251,21 @@ pub(crate) struct NewDialog {
 
 impl NewDialog {
     pub(crate) fn new() -> Self {
-        Self { handle: DialogHandle::new(), form: RwSignal::new(Form::new(Workload::ScheduledJob)) }
+        Self { handle: DialogHandle::new(), form: RwSignal::new(Form::new()) }
     }
 
-    /// Opens the dialog without any answers.
+    /// Opens the dialog with the answers that have not been used yet.
     pub(super) fn open(self) {
-        self.form.set(Form::new(Workload::ScheduledJob));
         self.handle.open();
     }
 
-    /// Opens the dialog with the lock of this index, its usual workload, and no other answers.
+    /// Does the same with the lock of this index, and its usual workload.
     pub(super) fn open_with(self, lock: usize) {
         let lock = &LockChoice::all()[lock];
-        let mut form = Form::new(lock.workload);
-        form.system.lock = lock;
-        self.form.set(form);
+        self.form.update(|form| {
+            form.search.clear();
+            (form.system.lock, form.system.workload) = (lock, lock.workload);
+        });
         self.handle.open();
     }
 }
@@ -244,6 +286,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
     let session = Session::from_context();
     let tabs = OpenTab::from_context();
     let NewDialog { handle, form } = new;
+    let shown = Memo::new(move |_| Shared::new(form.read().shown()));
     let result = Memo::new(move |_| form.read().document());
     // A text is often invalid while it is typed, so the last valid document stays in view.
     let valid = Memo::new(move |last: Option<&Option<_>>| result.get().ok().or_else(|| last?.clone()));
@@ -252,6 +295,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
             session.open_new(new.document.text());
             tabs.show(Tab::Why);
             handle.close();
+            form.set(Form::new());
         }
     };
     let preview =
@@ -259,7 +303,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
     let usual = move |read: fn(&Document, &Scenario) -> Option<String>| {
         Signal::derive(move || valid.get().and_then(|new| read(&new.document, &new.scenario)))
     };
-    let when = move |holds: fn(&System) -> bool| Signal::derive(move || holds(&form.read().system));
+    let when = move |holds: fn(&System) -> bool| Signal::derive(move || holds(&shown.read()));
     let has_no_lease = when(|system| !system.lock.has_lease());
     let is_leader = when(|system| system.workload == Workload::Leader);
     let job_title = Signal::derive(move || if is_leader.get() { "It writes every" } else { "The job takes" });
@@ -267,16 +311,14 @@ fn Questions(new: NewDialog) -> impl IntoView {
         <form on:submit=move |event| { event.prevent_default(); create(); }>
             <div class="questions">
                 <Search form />
-                <Question id="new-workload" title="What do you have?" form choices=workloads choose=choose_workload />
-                <Question id="new-library" title="Which library?" form choices=libraries
-                    choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
-                <Question id="new-lock" title="Where is the lock?" form choices=locks
-                    choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
+                <Question id="new-workload" title="What do you have?" form shown choices=workloads choose=choose_workload />
+                <Question id="new-library" title="Which library?" form shown choices=libraries choose=choose_lock />
+                <Question id="new-lock" title="Where is the lock?" form shown choices=locks choose=choose_lock />
                 <Text id="new-lease" title="Lease" form field=|form| &mut form.system.lease usual=usual(usual_lease)
                     attr:hidden=has_no_lease />
                 <Text id="new-give-up" title="It gives up after" form field=|form| &mut form.give_up usual=usual(usual_give_up)
                     attr:hidden=has_no_lease />
-                <Question id="new-renewals" title="After a failed renewal" form choices=renewals
+                <Question id="new-renewals" title="After a failed renewal" form shown choices=renewals
                     choose=|system, value| system.stops_renewing_after_error = value == 1
                     attr:hidden=has_no_lease />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
@@ -286,11 +328,11 @@ fn Questions(new: NewDialog) -> impl IntoView {
                     usual=usual(|_, _| Some("such as: emails sent".to_owned())) attr:hidden=when(|system| system.workload == Workload::ReadModifyWrite) />
                 <Text id="new-store-name" title="It writes to" form field=|form| &mut form.system.store_name
                     usual=usual(|document, _| document.get(&Path::store("0", StoreKey::NAME))) />
-                <Question id="new-store" title="What is that?" form choices=stores choose=|system, value| system.store = &STORES[value] />
-                <Question id="new-commit" title="The write is committed" form choices=commits
+                <Question id="new-store" title="What is that?" form shown choices=stores choose=|system, value| system.store = &STORES[value] />
+                <Question id="new-commit" title="The write is committed" form shown choices=commits
                     choose=|system, value| system.commits_after_release = value == 1 attr:hidden=is_leader />
-                <Question id="new-incident" title="What goes wrong?" form choices=incidents choose=choose_incident />
-                <Question id="new-workers" title="Workers" form choices=workers choose=|system, value| system.workers = value />
+                <Question id="new-incident" title="What goes wrong?" form shown choices=incidents choose=choose_incident />
+                <Question id="new-workers" title="Workers" form shown choices=workers choose=|system, value| system.workers = value />
             </div>
             <div class="new-result">
                 <pre id="new-listing">{preview}</pre>
@@ -327,49 +369,48 @@ fn Question(
     id: &'static str,
     title: &'static str,
     form: RwSignal<Form>,
+    shown: Memo<Shared<System>>,
     choices: fn(&System) -> Vec<Choice>,
     choose: fn(&mut System, usize),
 ) -> impl IntoView {
-    let all = move || choices(&form.read().system).into_iter();
+    let all = move || choices(&shown.read()).into_iter();
     let options = Memo::new(move |_| all().map(|choice| (choice.value.to_string(), choice.title)).collect());
     let chosen = Memo::new(move |_| {
         all().find(|choice| choice.is_chosen).map(|choice| choice.value.to_string()).unwrap_or_default()
     });
     let about = move || all().find(|choice| choice.is_chosen).map(|choice| choice.about);
     let on_choose =
-        move |value: String| form.update(|form| choose(&mut form.system, value.parse().unwrap_or_default()));
+        move |value: String| form.write().answer(&|system| choose(system, value.parse().unwrap_or_default()));
     view! { <label for=id><b>{title}</b><Options id options chosen on_choose /><span class="hint">{about}</span></label> }
 }
 
 /// A search for a product, which chooses its lock and, if need be, a workload that fits.
 #[component]
 fn Search(form: RwSignal<Form>) -> impl IntoView {
-    let result = RwSignal::new(String::new());
-    let typed = move |event| {
-        let text = event_target_value(&event);
-        let Some((lock, stand_in)) = LockChoice::search(&text) else {
-            result.set(if text.trim().is_empty() {
-                String::new()
-            } else {
-                LockChoice::NOT_FOUND.replace('`', "")
-            });
-            return;
-        };
-        let note =
-            stand_in.filter(|found| !found.note.is_empty()).map(|found| format!(" ({})", found.hint()));
-        result.set(format!("{}{}", lock.title, note.unwrap_or_default()).replace('`', ""));
-        form.update(|form| {
-            if !lock.fits(form.system.workload) {
-                form.system.workload = lock.workload;
-            }
-            form.system.choose_lock(lock);
-        });
+    let text = Memo::new(move |_| form.read().search.clone());
+    let is_unknown = move || !text.read().trim().is_empty() && LockChoice::search(&text.read()).is_none();
+    let result = move || match LockChoice::search(&text.read()) {
+        Some((lock, stand_in)) => {
+            let note =
+                stand_in.filter(|found| !found.note.is_empty()).map(|found| format!(" ({})", found.hint()));
+            format!("{}{}", lock.title, note.unwrap_or_default()).replace('`', "")
+        }
+        None if is_unknown() => LockChoice::NOT_FOUND.replace('`', ""),
+        None => String::new(),
     };
+    // Enter must not create another product than the one that was typed.
+    let key = move |event: KeyboardEvent| {
+        if event.key() == "Enter" && untrack(is_unknown) {
+            event.prevent_default();
+        }
+    };
+    // Escape would empty a field of the type `search`.
     view! {
         <label for="new-search">
             <b>"Find your product"</b>
-            <input id="new-search" type="search" autocomplete="off" autocapitalize="none" spellcheck="false"
-                placeholder="such as Oban, NATS or MongoDB" on:input=typed />
+            <input id="new-search" type="text" role="searchbox" autocomplete="off" autocapitalize="none" spellcheck="false"
+                placeholder="such as Oban, NATS or MongoDB" prop:value=text on:keydown=key
+                on:input=move |event| form.write().search = event_target_value(&event) on:change=move |_| form.write().take_found() />
             <span id="new-found" class="hint" aria-live="polite">{result}</span>
         </label>
     }
@@ -386,7 +427,7 @@ fn Text(
 ) -> impl IntoView {
     let typed = move |event| form.update(|form| event_target_value(&event).trim().clone_into(field(form)));
     let input = NodeRef::<leptos::html::Input>::new();
-    // Another answer can clear this one.
+    // The answers are cleared once they are used.
     effect(move || {
         if let Some(input) = input.get()
             && *field(&mut form.get()) != input.value().trim()
@@ -399,5 +440,48 @@ fn Text(
             <b>{title}</b>
             <input id=id node_ref=input type="text" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder=usual on:input=typed />
         </label>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lock(name: &str) -> &'static LockChoice {
+        LockChoice::named(name).expect("the lock exists")
+    }
+
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
+    fn every_answer_outlasts_every_other_lock() {
+        let mut form = Form::new();
+        form.answer(&|system| take_lock(system, lock("etcd")));
+        (form.system.lease, form.job) = ("45s".to_owned(), "90s".to_owned());
+        let mut other = form.shown();
+        other.lock = lock("none");
+        let needs_lock =
+            |store: &'static _| form.system.can_have_store(store) && !other.can_have_store(store);
+        form.system.store = STORES.iter().find(|store| needs_lock(store)).expect("a store that needs tokens");
+        form.system.incident = Incident::Failover;
+        let text = |form: &Form| form.document().map(|new| new.document.to_toml());
+        let before = text(&form).expect("the answers fit");
+        for other in LockChoice::all().iter().filter(|other| other.fits(Workload::ScheduledJob)) {
+            form.answer(&|system| take_lock(system, other));
+            assert_eq!(form.shown().lease, "45s", "{}", other.name);
+            form.answer(&|system| take_lock(system, lock("etcd")));
+            assert_eq!(text(&form).as_ref(), Ok(&before), "{}", other.name);
+        }
+    }
+
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
+    fn the_search_never_stands_over_another_lock() {
+        let mut form = Form::new();
+        let first = form.shown().lock;
+        form.search = "Oban, or nothing that is known".to_owned();
+        assert_eq!((&form.shown().lock.name, form.shown().workload), (&first.name, Workload::ScheduledJob));
+        form.search = "Oban".to_owned();
+        form.answer(&|system| system.workers = 3);
+        assert_eq!((form.search.as_str(), form.shown().lock.name.as_str()), ("Oban", "oban"));
+        form.answer(&|system| take_lock(system, first));
+        assert_eq!((form.search.as_str(), &form.shown().lock.name), ("", &first.name));
     }
 }

@@ -117,7 +117,7 @@ impl Section {
 #[component]
 pub(super) fn Setup() -> impl IntoView {
     let session = Session::from_context();
-    let apart = RwSignal::new(Vec::new());
+    let apart = session.scope.signal::<Vec<String>>();
     let all = Memo::new(move |_| sections(&session.document.read(), &apart.read()));
     view! {
         <FaultList />

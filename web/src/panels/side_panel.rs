@@ -23,7 +23,7 @@ use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::ui::flow::Only;
+use crate::ui::flow::{Only, Renewed};
 use crate::ui::focus::focus;
 use crate::ui::screen::Screen;
 use crate::ui::scroll::{Edge, reveal_opened, scroll_to};
@@ -69,7 +69,7 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
     };
     // The legend has no control from which keys could scroll it.
     let tab_index = move || if open.get() == Tab::Legend { "0" } else { "-1" };
-    // Tune stays once it was open, so that its searches go on and their results are kept.
+    // Tune stays once it was open, so that its searches go on and their results are kept until another scenario opens.
     let is_tune = Memo::new(move |_| open.get() == Tab::Tune);
     let was_tune = Memo::new(move |before| before == Some(&true) || is_tune.get());
     view! {
@@ -80,9 +80,11 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
                 {content}
                 <Only when=move || was_tune.get()>
                     <div hidden=move || !is_tune.get()>
-                        <Tune is_open=is_tune />
-                        <Curves is_open=is_tune />
-                        <HowOften />
+                        <Renewed with=session.openings>
+                            <Tune is_open=is_tune />
+                            <Curves is_open=is_tune />
+                            <HowOften />
+                        </Renewed>
                     </div>
                 </Only>
             </div>

@@ -37,7 +37,7 @@ pub(crate) fn Steps() -> impl IntoView {
             .pop()
             .filter(|last| Some(last) != run.focus.availability.as_ref())
     });
-    let selected = RwSignal::new(None);
+    let selected = session.scope.signal();
     view! {
         <WaitList />
         <ol id="steps" class="steps" aria-label="What happened">

@@ -3,19 +3,25 @@
 use document::Document;
 use leptos::prelude::*;
 use scenario::link::Link;
+use serde::{Deserialize, Serialize};
 
+use crate::state::compare::Compare;
 use crate::state::search::Cell;
-use crate::state::session::{OpenRequest, Session};
-use crate::ui::signal::SetIfChanged as _;
+use crate::state::session::{OpenRequest, Session, ValidDocument};
+use crate::state::tab::OpenTab;
+use crate::state::zoom::Zoom;
+use crate::ui::focus::focus;
+use crate::ui::shared::Shared;
+use crate::ui::signal::{SetIfChanged as _, effect};
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum TableKind {
     Remedies,
     Locks,
 }
 
 /// A cell of a table, or the name of one of its rows.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Place {
     pub(crate) table: TableKind,
     pub(crate) row: usize,
@@ -34,7 +40,7 @@ impl Place {
     }
 }
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct ShownCell {
     pub(crate) place: Place,
     /// The names of its column and its row.
@@ -42,16 +48,58 @@ pub(crate) struct ShownCell {
     pub(crate) cell: Cell,
 }
 
+/// The state of a run that has the page's timeline.
+#[derive(Clone, Copy)]
+pub(crate) struct RunOnScreen {
+    pub(crate) session: Session,
+    zoom: Zoom,
+    compare: Compare,
+    tabs: OpenTab,
+}
+
+impl RunOnScreen {
+    /// Returns the state of a run without a side panel. Its links open the first tab.
+    pub(crate) fn new(session: Session, zoom: Zoom, compare: Compare) -> Self {
+        Self { session, zoom, compare, tabs: OpenTab::new(session.scope) }
+    }
+
+    pub(crate) fn from_context() -> Self {
+        Self {
+            session: Session::from_context(),
+            zoom: Zoom::from_context(),
+            compare: Compare::from_context(),
+            tabs: OpenTab::from_context(),
+        }
+    }
+
+    /// Makes this the run that the components below the calling one are about.
+    pub(crate) fn provide(self) {
+        provide_context(self.session);
+        provide_context(self.zoom);
+        provide_context(self.compare);
+        provide_context(self.tabs);
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct Selection {
     session: Session,
     pub(crate) shown: RwSignal<Option<ShownCell>>,
+    /// The revision in whose table the cell was selected.
+    revision: StoredValue<Shared<ValidDocument>>,
+    /// The cell's run, while it is shown.
+    pub(crate) run: RwSignal<Option<RunOnScreen>>,
 }
 
 impl Selection {
     pub(crate) fn new(session: Session) -> Self {
-        let selection = Self { session, shown: RwSignal::new(None) };
-        Effect::watch(move || session.document.track(), move |(), _, _| selection.clear(), false);
+        let revision = StoredValue::new(session.document.get_untracked());
+        let selection = Self { session, shown: session.scope.signal(), revision, run: RwSignal::new(None) };
+        effect(move || {
+            if session.document.get() != revision.get_value() {
+                selection.clear();
+            }
+        });
         selection
     }
 
@@ -61,6 +109,20 @@ impl Selection {
 
     pub(crate) fn place(self) -> Option<Place> {
         self.shown.read().as_ref().map(|shown| shown.place.clone())
+    }
+
+    /// Shows a cell until the next edit.
+    pub(crate) fn show(self, cell: ShownCell) {
+        self.revision.set_value(self.session.document.get_untracked());
+        self.shown.set(Some(cell));
+    }
+
+    /// Returns to the cell's place in its table.
+    pub(crate) fn go_back(self, tabs: OpenTab) {
+        let Some(place) = untrack(|| self.place()) else { return };
+        self.clear();
+        tabs.shows_locks.set(place.table == TableKind::Locks);
+        request_animation_frame(move || focus(document().get_element_by_id(&place.button_id())));
     }
 
     /// Shows the document's own run again.

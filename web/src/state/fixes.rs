@@ -154,7 +154,7 @@ impl FixFinder {
         let caption = format!("{} · {}", title.cloned().unwrap_or_default(), row.label);
         let place = Place { table: TableKind::Remedies, row: 0, column: Some(cell.column.clone()) };
         self.wanted.set(None);
-        self.selection.shown.set(Some(ShownCell { place, caption, cell }));
+        self.selection.show(ShownCell { place, caption, cell });
     }
 
     /// Searches for up to two faults that do damage together, and shows their run.
@@ -172,7 +172,7 @@ impl FixFinder {
                 let place = Place { table: TableKind::Remedies, row: 0, column: None };
                 let (caption, cell) =
                     ("Two faults at once".to_owned(), Cell { result, run, ..Cell::default() });
-                self.selection.shown.set(Some(ShownCell { place, caption, cell }));
+                self.selection.show(ShownCell { place, caption, cell });
             }
         });
     }

@@ -35,9 +35,13 @@ pub(crate) struct Importer {
     pub(crate) progress: RwSignal<Option<u64>>,
     /// Reason for which the last inputs gave no scenario.
     pub(crate) failure: RwSignal<Option<Failure>>,
-    /// The last import, with the description of its scenario.
-    imported: RwSignal<Option<(Shared<Import>, String)>>,
+    /// The text in the form. It stays until it has given a scenario.
+    pub(crate) typed: RwSignal<String>,
+    imported: RwSignal<Option<Imported>>,
 }
+
+/// The last import, with the id and the description of its scenario.
+type Imported = (Shared<Import>, Option<String>, String);
 
 #[derive(Clone, PartialEq)]
 pub(crate) enum Failure {
@@ -67,8 +71,15 @@ enum Content {
 
 impl Importer {
     pub(crate) fn new(session: Session, tabs: OpenTab) -> Self {
-        let (progress, failure, imported) = (RwSignal::new(None), RwSignal::new(None), RwSignal::new(None));
-        Self { session, tabs, reading: StoredValue::new(0), progress, failure, imported }
+        Self {
+            session,
+            tabs,
+            reading: StoredValue::new(0),
+            progress: RwSignal::new(None),
+            failure: session.scope.signal(),
+            typed: RwSignal::default(),
+            imported: RwSignal::new(None),
+        }
     }
 
     pub(crate) fn from_context() -> Self {
@@ -77,12 +88,13 @@ impl Importer {
 
     /// Returns the last import while its scenario is open.
     pub(crate) fn imported(self) -> Option<Shared<Import>> {
-        let (import, about) = self.imported.get()?;
-        (self.session.document.read().scenario.about == about).then_some(import)
+        let (import, id, about) = self.imported.get()?;
+        (self.session.id() == id && self.session.document.read().scenario.about == about).then_some(import)
     }
 
     pub(crate) fn read_text(self, text: &str) {
-        self.read(blob(text, "text/plain").map(|blob| ("the text".to_owned(), blob)).into_iter().collect());
+        let input = blob(text, "text/plain").map(|blob| ("the text".to_owned(), blob));
+        self.read(input.into_iter().collect(), Some(text.to_owned()));
     }
 
     pub(crate) fn read_files(self, files: &FileList) {
@@ -91,6 +103,7 @@ impl Importer {
                 .filter_map(|nth| files.get(nth))
                 .map(|file| (file.name(), file.into()))
                 .collect(),
+            None,
         );
     }
 
@@ -99,7 +112,8 @@ impl Importer {
         self.progress.set_if_changed(None);
     }
 
-    fn read(self, inputs: Vec<Input>) {
+    /// `text` is that of the only input, unless they are files.
+    fn read(self, inputs: Vec<Input>, text: Option<String>) {
         if inputs.is_empty() {
             return;
         }
@@ -112,6 +126,9 @@ impl Importer {
             let read = self.read_all(&inputs, reading).await;
             if self.reading.get_value() == reading {
                 self.progress.set(None);
+                if read.is_ok() && text == Some(self.typed.get_untracked()) {
+                    self.typed.set(String::new());
+                }
                 self.show(read);
             }
         });
@@ -166,7 +183,7 @@ impl Importer {
             Ok(Content::Import(import)) => {
                 self.session.open_new(&import.document);
                 let about = self.session.document.read_untracked().scenario.about.clone();
-                self.imported.set(Some((Shared::new(import), about)));
+                self.imported.set(Some((Shared::new(import), untrack(|| self.session.id()), about)));
             }
             Ok(Content::Cancelled) => {}
             Err(failure) => self.failure.set(Some(failure)),

@@ -108,13 +108,26 @@ impl Locks {
 
     /// Begins or continues the table of the open document.
     pub(crate) fn show(self) {
+        self.prepare();
+        self.search();
+    }
+
+    fn prepare(self) {
         let open = self.session.document.get_untracked();
         if self.subject.read_value().as_ref().is_none_or(|of| of.document != open.document) {
             self.subject.set_value(Some(open));
             self.switched.set_value(None);
             self.filled.set(self.set_up(None));
         }
-        self.search();
+    }
+
+    /// Makes the next [`Locks::show`] show the table with the fence's switch in this position.
+    pub(crate) fn prepare_with_fence(self, is_fenced: bool) {
+        self.prepare();
+        if untrack(|| self.is_fenced()) != is_fenced {
+            self.switch_fence();
+            self.cancel();
+        }
     }
 
     fn set_up(self, fence: Option<bool>) -> Option<Filled> {

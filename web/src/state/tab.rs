@@ -2,7 +2,11 @@
 
 use leptos::prelude::*;
 
+use crate::state::scope::Scope;
 use crate::state::search::Goal;
+
+/// Stands in a link in place of the tab while the table of locks is open.
+pub(crate) const LOCKS_IN_LINK: &str = "locks";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Tab {
@@ -90,15 +94,15 @@ pub(crate) struct OpenTab {
 }
 
 impl OpenTab {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(scope: Scope) -> Self {
         Self {
             tab: RwSignal::new(Tab::Why),
             shows_chains: RwSignal::new(false),
             shows_details: RwSignal::new(false),
             shows_heartbeats: RwSignal::new(false),
-            shows_curves: RwSignal::new(false),
-            shows_locks: RwSignal::new(false),
-            goal: RwSignal::new(None),
+            shows_curves: scope.signal(),
+            shows_locks: scope.signal(),
+            goal: scope.signal(),
             in_place_of_why: RwSignal::new(None),
             requested: Trigger::new(),
         }
@@ -129,7 +133,7 @@ impl OpenTab {
     pub(crate) fn follow_link(self, name: Option<&str>) {
         let (name, goal) = name.map(|name| name.split_once(',').unwrap_or((name, ""))).unzip();
         self.goal.set(goal.and_then(Goal::from_link));
-        self.shows_locks.set(name == Some("locks"));
+        self.shows_locks.set(name == Some(LOCKS_IN_LINK));
         if let Some(tab) = name.and_then(Tab::named) {
             self.tab.set(tab);
             self.shows_details.set(name == Some("state"));
@@ -141,6 +145,7 @@ impl OpenTab {
     /// Returns the name for a link.
     pub(crate) fn name_in_link(self) -> String {
         match (self.tab.get_untracked(), self.goal.get_untracked()) {
+            _ if self.shows_locks.get_untracked() => LOCKS_IN_LINK.to_owned(),
             (tab @ (Tab::Why | Tab::Repair), _)
                 if tab == Tab::Repair || !self.shows_chains.get_untracked() =>
             {
@@ -163,5 +168,17 @@ mod tests {
         }
         let aliases = ["state", "curves", "break", "x"].map(Tab::named);
         assert_eq!(aliases, [Some(Tab::Now), Some(Tab::Tune), Some(Tab::Safety), None]);
+    }
+
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
+    fn the_goal_and_the_table_of_locks_stay_with_their_scenario() {
+        let scope = Scope::default();
+        let tabs = OpenTab::new(scope);
+        for name in ["tune,job:30s", "locks"] {
+            tabs.follow_link(Some(name));
+            assert_eq!(tabs.name_in_link(), name);
+            scope.reset();
+            assert_eq!(tabs.name_in_link(), "tune");
+        }
     }
 }

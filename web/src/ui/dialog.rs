@@ -1,6 +1,6 @@
 //! A modal dialog. The browser traps the focus in it, closes it on Escape, and returns the focus.
 
-use leptos::ev::MouseEvent;
+use leptos::ev::{Event, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
 use web_sys::Element;
@@ -45,14 +45,18 @@ pub(crate) fn Dialog(
     children: ChildrenFn,
 ) -> impl IntoView {
     let was_opened = Memo::new(move |_| handle.openings.get() > 0);
+    // An event on the backdrop has the dialog itself as its target.
+    let is_on_backdrop = move |event: &Event| event_target::<Element>(event).id() == id;
+    // So has the click that ends a drag from within the dialog, such as a selection of text.
+    let is_pressed_within = StoredValue::new(false);
     let click = move |event: MouseEvent| {
-        // A click on the backdrop has the dialog itself as its target.
-        if event_target::<Element>(&event).id() == id {
+        if is_on_backdrop(&event) && !is_pressed_within.get_value() {
             handle.close();
         }
     };
     view! {
         <dialog id=id class="dialog" aria-labelledby=format!("{id}-title") node_ref=handle.node on:click=click
+            on:pointerdown=move |event| is_pressed_within.set_value(!is_on_backdrop(&event))
             on:close=move |_| handle.is_shown.set(handle.is_open())>
             <div class="dialog-content">
                 <div class="dialog-head">

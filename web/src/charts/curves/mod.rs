@@ -148,16 +148,6 @@ pub(crate) fn Curves(is_open: Memo<bool>) -> impl IntoView {
         search.run_parts(CurveSearch { odds, show, problem });
         Ok(())
     };
-    // The result for another story must not pass for this one's.
-    Effect::watch(
-        move || session.choice.get(),
-        move |now, before, _| {
-            if before != Some(now) {
-                found.set(None)
-            }
-        },
-        false,
-    );
     let press = move |_| {
         untrack(|| {
             if search.is_running() { search.cancel() } else { problem.set(start().err().unwrap_or_default()) }

@@ -10,11 +10,13 @@ use leptos::task::spawn_local;
 
 use crate::browser::address;
 use crate::panels::side_panel::TabButton;
+use crate::state::cell::{RunOnScreen, Selection};
 use crate::state::compare::Compare;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::download;
+use crate::ui::flow::Renewed;
 use crate::ui::menu::Menu;
 use crate::ui::theme::Theme;
 use embed::EmbedDialog;
@@ -22,8 +24,22 @@ pub(super) use file::name as file_name;
 use file::{FILES, File, Shown};
 use picture_dialog::PictureDialog;
 
+/// The menu is about the run on the screen, which can be that of a cell.
 #[component]
 pub(super) fn Share() -> impl IntoView {
+    let (own, of_cell) = (RunOnScreen::from_context(), Selection::from_context().run);
+    let changes = RwSignal::new(0);
+    Effect::watch(move || of_cell.track(), move |(), _, _| *changes.write() += 1, false);
+    let menu = move || {
+        let of_cell = of_cell.get_untracked();
+        of_cell.unwrap_or(own).provide();
+        view! { <ShareMenu has_side_panel=of_cell.is_none() /> }
+    };
+    view! { <Renewed with=changes>{menu()}</Renewed> }
+}
+
+#[component]
+fn ShareMenu(has_side_panel: bool) -> impl IntoView {
     let session = Session::from_context();
     let (tabs, compare) = (OpenTab::from_context(), Compare::from_context());
     // A page that was saved as HTML cannot save itself again.
@@ -38,7 +54,7 @@ pub(super) fn Share() -> impl IntoView {
             <button id="embed-open" class="chip" type="button" aria-haspopup="dialog" on:click=move |_| embed.open()>"Embed…"</button>
             <details id="export-more">
                 <summary class="chip">"More"</summary>
-                <div class="chips"><TabButton tab=Tab::Code /></div>
+                <div class="chips" hidden=!has_side_panel><TabButton tab=Tab::Code /></div>
                 <div class="export-files">{files().map(|file| view! { <FileRow file /> }).collect_view()}</div>
                 {move || compare.is_open().then(|| view! {
                     <p class="hint">"The link, SVG, PNG and HTML have both runs."</p>

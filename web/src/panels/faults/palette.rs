@@ -63,7 +63,7 @@ fn AllKinds() -> impl IntoView {
         let names = run.topology.members.iter().map(|member| member.name.to_string());
         names.filter(|name| accepts(FaultKind::Pause, name)).map(|name| (name.clone(), name)).collect()
     });
-    let wished = RwSignal::new(None);
+    let wished = session.scope.signal();
     let target = chosen_or_first(names, wished);
     let chip = move |kind: FaultKind| {
         let add = move |at| session.with_fault(kind, &target.get_untracked(), at);

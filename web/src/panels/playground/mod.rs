@@ -16,6 +16,7 @@ use crate::panels::chapter_bar::focus_bar;
 use crate::panels::new_scenario::NewDialog;
 use crate::state::chapters::{Chapters, label_of};
 use crate::state::lesson::Playground;
+use crate::state::session::Session;
 use crate::ui::dialog::DialogHandle;
 use crate::ui::flow::Only;
 use crate::ui::unbroken::unbroken;
@@ -25,7 +26,7 @@ use crate::ui::unbroken::unbroken;
 pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
     let (playground, chapters) = (Playground::from_context(), Chapters::from_context());
     let (is_reached, shows_hint, summary) =
-        (playground.is_reached, RwSignal::new(false), DialogHandle::new());
+        (playground.is_reached, Session::from_context().scope.signal::<bool>(), DialogHandle::new());
     let go = move |place: usize| {
         if place != playground.place.get_untracked() {
             playground.go(place);

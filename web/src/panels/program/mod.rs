@@ -77,10 +77,9 @@ pub(super) fn Programs() -> impl IntoView {
 fn ProgramView(program: Memo<Program>, has_controls: RwSignal<bool>, is_first: bool) -> impl IntoView {
     let session = Session::from_context();
     let visits = Memo::new(move |_| Shared::new(program.read().visits(&session.run.read())));
-    let (root, open, is_adding) = (NodeRef::new(), RwSignal::new(None), RwSignal::new(false));
+    let (root, open, is_adding) = (NodeRef::new(), session.scope.signal(), session.scope.signal());
     let listing = Listing { session, root, program, has_controls, open, is_adding, visits };
     let tags = Tags::new(listing);
-    Effect::watch(move || session.openings.track(), move |(), _, _| open.set(None), false);
     let add = move |_| {
         if !has_controls.get_untracked() {
             return has_controls.set(true);

@@ -11,7 +11,7 @@ use timeline::colour_style;
 use timeline::schedule::Schedule;
 
 use crate::panels::verdict::ColourIcon;
-use crate::state::cell::{Selection, ShownCell, TableKind};
+use crate::state::cell::{RunOnScreen, Selection, ShownCell, TableKind};
 use crate::state::compare::Compare;
 use crate::state::fixes::FixFinder;
 use crate::state::locks::Locks;
@@ -29,11 +29,14 @@ use crate::ui::unbroken::unbroken;
 #[component]
 pub(crate) fn CellRun() -> impl IntoView {
     let (selection, playback) = (Selection::from_context(), Playback::from_context());
+    let own = Session::from_context();
     move || {
         let shown = selection.shown.get()?;
         untrack(|| playback.stop());
         let open = |run: &String| {
-            OpenRequest::of(&Link::to_whole(&Document::parse(run).ok()?)).ok().map(Session::of)
+            OpenRequest::of(&Link::to_whole(&Document::parse(run).ok()?))
+                .ok()
+                .map(|run| own.for_other_run(run))
         };
         Some(match untrack(|| shown.cell.run.as_ref().and_then(open)) {
             Some(session) => view! { <Provider value=session><WithRun shown /></Provider> }.into_any(),
@@ -49,7 +52,11 @@ fn WithRun(shown: ShownCell) -> impl IntoView {
     let zoom = Zoom::new(session, None.into());
     provide_context(zoom);
     provide_context(Playback::new(session, Schedule::between));
-    provide_context(Compare::new(session));
+    let compare = Compare::new(session);
+    provide_context(compare);
+    let selection = Selection::from_context();
+    selection.run.set(Some(RunOnScreen::new(session, zoom, compare)));
+    on_cleanup(move || _ = selection.run.try_set(None));
     let room = NodeRef::<html::Div>::new();
     let source = TimelineSource::of(session, Memo::new(|_| Vec::new()), height_of(room).into());
     let source = TimelineSource { is_main: false, ..source };
@@ -94,15 +101,11 @@ fn Bar(shown: ShownCell, run: Option<Session>) -> impl IntoView {
     let (selection, tabs) = (Selection::from_context(), OpenTab::from_context());
     let (finder, locks) = (FixFinder::from_context(), Locks::from_context());
     let ShownCell { place, caption, cell } = shown.clone();
-    let (is_of_locks, button) = (place.table == TableKind::Locks, StoredValue::new(place.button_id()));
-    let go_back = move || {
-        let button = button.get_value();
-        selection.clear();
-        tabs.shows_locks.set(is_of_locks);
-        request_animation_frame(move || focus(document().get_element_by_id(&button)));
-    };
+    let is_of_locks = place.table == TableKind::Locks;
+    let go_back = move || selection.go_back(tabs);
     let escape = window_event_listener(ev::keydown, move |event| {
-        if event.key() == "Escape" {
+        let closes_dialog = || document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
+        if event.key() == "Escape" && !closes_dialog() {
             // The key would also close the dialog that opens now.
             event.prevent_default();
             go_back();
@@ -122,7 +125,7 @@ fn Bar(shown: ShownCell, run: Option<Session>) -> impl IntoView {
         other.cell.run = other.cell.idle_run.take();
         other.cell.result =
             format!("This run has the longest time in which nobody works ({}).", other.cell.idle);
-        selection.shown.set(Some(other));
+        selection.show(other);
     };
     let document = run.map(|run| run.document.get_untracked());
     let faults = run

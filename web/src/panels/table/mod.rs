@@ -189,7 +189,7 @@ fn TableCell(grid: Grid, row: usize, column: Column, label: Memo<String>) -> imp
         let age = if cell.is_old { " (before your edit)" } else { "" };
         let caption = format!("{title} · {}{age}", label.read_untracked());
         open_row.set_if_changed(Some(row));
-        selection.shown.set(Some(ShownCell { place: place.get_value(), caption, cell }));
+        selection.show(ShownCell { place: place.get_value(), caption, cell });
     };
     view! {
         <td role="gridcell">

@@ -1,5 +1,6 @@
 //! The tolerances as bars. A click on one puts its run on the timeline.
 
+use document::Document;
 use explore::{Figure, FigureGroup};
 use leptos::prelude::*;
 
@@ -110,7 +111,7 @@ fn Row(bars: Bars, figure: Figure) -> impl IntoView {
         None => String::new(),
     };
     let open = move |_| {
-        if let Some(run) = untrack(run) {
+        if let Some(Ok(run)) = untrack(run).as_deref().map(Document::parse) {
             tuner.show_run(figure.name(), &run);
         }
     };

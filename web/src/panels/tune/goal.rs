@@ -50,7 +50,7 @@ pub(super) fn GoalForm(adviser: Adviser) -> impl IntoView {
     let advice = Memo::new(move |_| adviser.advice());
     let status = move || match advice.get() {
         _ if is_running() => "Searching…".to_owned(),
-        Some(Ok(Advice { conflict: Some(why), .. })) => format!("No settings meet this goal. {why}"),
+        Some(Ok(Advice { conflict: Some(why), .. })) => why,
         Some(Ok(Advice { hazard: Some(hazard), .. })) => {
             format!("The current settings meet this goal, but {hazard}.")
         }

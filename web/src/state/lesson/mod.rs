@@ -22,7 +22,7 @@ use crate::state::tab::{OpenTab, Tab};
 use crate::state::zoom::Zoom;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
-use crate::ui::signal::{Depend as _, effect};
+use crate::ui::signal::effect;
 pub(crate) use playground::Playground;
 pub(crate) use progress::Answer;
 use progress::{LessonProgress, SavedProgress};
@@ -44,15 +44,11 @@ pub(crate) struct Lesson {
 }
 
 impl Lesson {
-    /// Resumes the lesson at the saved step.
     pub(crate) fn new(session: Session, playback: Playback, tabs: OpenTab) -> Self {
         let saved_progress = RwSignal::new(SavedProgress::kept());
         let story = Memo::new(move |_| session.choice.with(|choice| choice.story.clone()));
         let steps = Memo::new(move |_| Shared::new(story.with(|story| steps(story))));
-        let is_open = Memo::new(move |_| {
-            saved_progress.with(|saved_progress| saved_progress.is_open)
-                && steps.with(|steps| !steps.is_empty())
-        });
+        let is_open = Memo::new(move |_| session.wants_lesson.get() && steps.with(|steps| !steps.is_empty()));
         let progress = Memo::new(move |_| {
             saved_progress.with(|saved_progress| story.with(|story| saved_progress.of(story)))
         });
@@ -87,13 +83,6 @@ impl Lesson {
         };
         effect(move || session.hide_after(hidden_after.get()));
         effect(move || saved_progress.with(SavedProgress::keep));
-        // Another story resumes its own lesson.
-        effect(move || {
-            story.depend();
-            if is_open.get() {
-                untrack(|| lesson.show_step());
-            }
-        });
         lesson
     }
 
@@ -143,8 +132,30 @@ impl Lesson {
         self.open(true);
     }
 
-    /// Opens or closes the panel. Keeps the progress.
+    /// Opens the panel at the saved step, or closes it. Keeps the progress.
     pub(crate) fn open(self, is_open: bool) {
+        self.session.wants_lesson.set(is_open);
+        if self.is_open.get_untracked() {
+            self.show_step();
+        }
+    }
+
+    /// Opens the panel at the saved step, and keeps the open variant.
+    pub(crate) fn resume(self) {
+        self.session.wants_lesson.set(true);
+        if let Some(step) = self.step_to_show() {
+            self.point_to(step);
+        }
+    }
+
+    /// Returns true if a lesson was open when the user last left the page.
+    pub(crate) fn was_left_open(self) -> bool {
+        self.saved_progress.read_untracked().is_open
+    }
+
+    /// Saves whether the lesson is open, for the next start of the page without a link.
+    pub(crate) fn save_whether_open(self) {
+        let is_open = self.is_open.get();
         self.saved_progress.update(|saved_progress| saved_progress.is_open = is_open);
     }
 
@@ -212,6 +223,7 @@ impl Lesson {
         let next = self.place_in_course().and_then(|place| LESSONS.get(place + 1));
         if let Some(next) = next {
             self.session.choose(&Choice { story: next.story.to_owned(), variant: None });
+            self.open(true);
         }
     }
 
@@ -249,21 +261,29 @@ impl Lesson {
         self.show_step();
     }
 
+    /// Returns the current step. Starts over if the saved one is from an older version of the story, with more steps.
+    fn step_to_show(self) -> Option<LessonStep> {
+        let step = self.current_step();
+        if step.is_none() && untrack(|| self.exists()) {
+            self.start_over();
+        }
+        step
+    }
+
     /// Shows the step's variant, instant and fault. Keeps an edited document.
     fn show_step(self) {
-        let Some(step) = self.current_step() else {
-            // The saved step is from an older version of the story, with more steps.
-            if self.progress_untracked().step > 0 {
-                self.start_over();
-            }
-            return;
-        };
-        self.playback.stop();
+        let Some(step) = self.step_to_show() else { return };
         let untouched =
             !self.session.is_edited_untracked() && self.session.draft.with_untracked(Option::is_none);
         if untouched {
             self.show_variant(&step);
         }
+        self.point_to(step);
+    }
+
+    /// Shows the step's instant and fault.
+    fn point_to(self, step: LessonStep) {
+        self.playback.stop();
         self.session.hidden_after.set(None);
         if let Some(at) = self.session.run.with_untracked(|run| step_end(run, &step)) {
             self.session.seek(at);
@@ -278,8 +298,7 @@ impl Lesson {
     /// Opens the step's variant.
     fn show_variant(self, step: &LessonStep) {
         if self.session.choice.with_untracked(|choice| choice.variant != step.variant) {
-            let story = self.story.get_untracked();
-            self.session.choose(&Choice { story, variant: step.variant.clone() });
+            self.session.open_variant(step.variant.clone());
         }
     }
 

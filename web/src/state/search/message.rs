@@ -6,12 +6,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast as _, JsValue};
 
-pub(super) fn encode(content: &impl Serialize) -> JsValue {
+pub(crate) fn encode(content: &impl Serialize) -> JsValue {
     // Texts, numbers and lists cannot fail.
     Uint8Array::from(postcard::to_extend(content, Vec::new()).unwrap_or_default().as_slice()).into()
 }
 
-pub(super) fn decode<T: DeserializeOwned>(message: &JsValue) -> Option<T> {
+pub(crate) fn decode<T: DeserializeOwned>(message: &JsValue) -> Option<T> {
     postcard::from_bytes(&message.dyn_ref::<Uint8Array>()?.to_vec()).ok()
 }
 

@@ -23,6 +23,7 @@ use crate::ui::shared::Shared;
 use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::now;
 pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
+pub(crate) use message::{decode, encode};
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
 pub(crate) use remedies::{CodeSample, Remedy};

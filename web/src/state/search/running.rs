@@ -194,7 +194,7 @@ impl Search for TuneSearch {
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
         (moment == Moment::End).then(|| match self.result() {
-            Some(tuning) => Report::Advice(Advice::of(&tuning, self.settings())),
+            Some(tuning) => Report::Advice(Advice::of(&tuning, self.settings(), self.goals())),
             None => Report::Failed("This scenario has no tolerances.".to_owned()),
         })
     }

@@ -143,7 +143,7 @@ impl Sheet {
 /// The answer to a [`Goal`].
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Advice {
-    /// Reason for which no settings meet the goal. Then the offers are for the nearest goals.
+    /// Says that no settings meet the goal, and why. Then the offers are for the nearest goals.
     pub(crate) conflict: Option<String>,
     pub(crate) offers: Vec<Offer>,
     /// Problem of the current settings, if they meet the goal and are not offered.
@@ -166,12 +166,18 @@ pub(crate) struct Offer {
 }
 
 impl Advice {
-    pub(super) fn of(tuning: &Tuning, settings: &Settings) -> Self {
+    pub(super) fn of(tuning: &Tuning, settings: &Settings, goals: &Goals) -> Self {
         let offers = tuning.proposals.iter().chain(&tuning.nearest);
         let offers = offers.map(|proposal| Offer::of(proposal, &tuning.before, settings)).collect();
         let hazard = tuning.before.hazard().filter(|_| tuning.proposals.is_empty());
+        let applies = |figure| tuning.before.get(figure).is_some_and(|own| own.limit != Limit::NotApplicable);
+        let lead = if goals.survive.iter().all(|(figure, _)| applies(*figure)) {
+            "No settings meet this goal."
+        } else {
+            "This goal does not apply."
+        };
         Self {
-            conflict: tuning.conflict.as_deref().map(conflict_text),
+            conflict: tuning.conflict.as_deref().map(|why| format!("{lead} {}", conflict_text(why))),
             offers,
             hazard: hazard.as_deref().map(in_page_words),
         }

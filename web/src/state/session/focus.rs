@@ -4,7 +4,7 @@ use kernel::{RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
 
-use super::{Session, ValidDocument};
+use super::{OpenRequest, Session, ValidDocument};
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{SetIfChanged as _, effect};
@@ -29,6 +29,11 @@ impl CausalReach {
 }
 
 impl Session {
+    /// Creates the session of a run that is shown in place of this one. It saves nothing, and its notices appear on the page.
+    pub(crate) fn for_other_run(self, opened: OpenRequest) -> Self {
+        Self { notice: self.notice, ..Self::of(opened) }
+    }
+
     /// Selects a fault. The page then says what this fault does, and no longer what the latest edit did.
     pub(crate) fn select_fault(self, id: Option<String>) {
         self.selected_fault.set_if_changed(id);

@@ -29,6 +29,7 @@ pub(crate) use switch::Bookmark;
 
 use crate::state::history::History;
 use crate::state::library::Library;
+use crate::state::scope::Scope;
 use crate::ui::shared::Shared;
 
 /// An invalid document that is being edited.
@@ -89,6 +90,10 @@ pub(crate) struct Session {
     pub(crate) pointed_step: RwSignal<Option<usize>>,
     /// Process and instant that the step of a lesson is about.
     pub(crate) lesson_subject: RwSignal<Option<(ProcessId, SimTime)>>,
+    /// True if the user has asked for the lesson of this scenario.
+    pub(crate) wants_lesson: RwSignal<bool>,
+    /// Creates the signals that belong to the open scenario.
+    pub(crate) scope: Scope,
     /// Number of documents that were opened after the first.
     pub(crate) openings: RwSignal<u32>,
     /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is

@@ -10,6 +10,7 @@ use timeline::View;
 use super::{CausalReach, Draft, Focus, Gesture, Session, Simulator, ValidDocument};
 use crate::state::history::History;
 use crate::state::library::Library;
+use crate::state::scope::Scope;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -39,6 +40,7 @@ impl Choice {
 }
 
 /// A document to open, with its original, the playhead and the selected fault.
+#[derive(Clone)]
 pub(crate) struct OpenRequest {
     pub(super) choice: Choice,
     pub(super) original: Shared<ValidDocument>,
@@ -126,7 +128,7 @@ impl Session {
             let (past, future) = run.with(|run| (run.trace.past(of), run.trace.future(of)));
             Some(Shared::new(CausalReach { of, past, future }))
         });
-        let choice = RwSignal::new(opened.choice);
+        let (choice, scope) = (RwSignal::new(opened.choice), Scope::default());
         Self {
             choice,
             kinds: Memo::new(move |_| (choice.get(), kinds(&document.read().scenario))),
@@ -149,8 +151,10 @@ impl Session {
             view: RwSignal::new(opened.view),
             shows_all: RwSignal::new(opened.shows_all.unwrap_or_default()),
             comparison: RwSignal::new(opened.comparison),
-            pointed_step: RwSignal::new(None),
+            pointed_step: scope.signal(),
             lesson_subject: RwSignal::new(None),
+            wants_lesson: scope.signal(),
+            scope,
             openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
             replaces_fault: RwSignal::new(false),
@@ -184,6 +188,7 @@ impl Session {
         self.link_problem.set_if_changed(None);
         self.draft.set(draft);
         self.select_fault(opened.fault);
+        self.scope.reset();
         self.openings.update(|openings| *openings += 1);
         self.view.set(opened.view);
         self.comparison.set_if_changed(opened.comparison);

@@ -163,6 +163,12 @@ impl Session {
         self.enter(Opening::of_request(self.library, request, id));
     }
 
+    /// Does the same for a document that has its entry in the browser's history already.
+    pub(crate) fn return_to(self, request: OpenRequest, id: Option<&str>) {
+        self.switch_to(request, id);
+        self.left.set_value(None);
+    }
+
     fn enter(self, Opening { request, history, draft, target }: Opening) {
         self.left.write_value().get_or_insert_with(|| self.bookmark());
         self.show(request, history, draft);

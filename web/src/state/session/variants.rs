@@ -44,6 +44,13 @@ impl Session {
         if untrack(|| self.shown_variant(&self.variants())).is_none() {
             self.notice.set(Some(EDITS_NOTICE.to_owned()));
         }
+        self.open_variant(variant);
+    }
+
+    /// Opens a variant as it is written. All variants share the lesson, so that stays open.
+    pub(crate) fn open_variant(self, variant: Option<String>) {
+        let wants_lesson = self.wants_lesson.get_untracked();
         self.choose(&Choice { variant, ..self.choice.get_untracked() });
+        self.wants_lesson.set(wants_lesson);
     }
 }

@@ -13,7 +13,7 @@ use leptos::prelude::*;
 use scenario::Tone;
 
 use crate::state::search::{Goal, reason};
-use crate::state::session::{Session, ValidDocument, decisive_instant};
+use crate::state::session::{Bookmark, Session, ValidDocument, decisive_instant};
 use crate::ui::shared::Shared;
 pub(crate) use advice::Adviser;
 pub(crate) use sheet::{Figures, TradeOffs};
@@ -37,13 +37,18 @@ pub(crate) struct Tuner {
 /// and is linked without the library.
 type Demonstrate = fn(Session, &dyn Fn());
 
+/// Opens a scenario that was left.
+type Reopen = fn(Session, &Bookmark);
+
 /// The run of a figure, and the scenario that it has replaced.
 #[derive(Clone)]
 struct ShownRun {
     figure: String,
     run: Shared<ValidDocument>,
     own: Shared<ValidDocument>,
-    own_fault: Option<String>,
+    own_bookmark: Bookmark,
+    /// Set if the run was opened as a scenario, and so is no revision of the user's own.
+    reopen: Option<Reopen>,
 }
 
 impl Tuner {
@@ -62,10 +67,12 @@ impl Tuner {
     }
 
     pub(crate) fn new(session: Session, goal: RwSignal<Option<Goal>>, demonstrate: Demonstrate) -> Self {
-        let shown: RwSignal<Option<ShownRun>> = RwSignal::new(None);
+        let shown: RwSignal<Option<ShownRun>> = session.scope.signal();
         let subject = Memo::new(move |_| {
             let open = session.document.get();
-            shown.get().filter(|shown| shown.run.document == open.document).map_or(open, |shown| shown.own)
+            let is_unchanged =
+                |shown: &ShownRun| shown.reopen.is_none() && shown.run.document == open.document;
+            shown.get().filter(is_unchanged).map_or(open, |shown| shown.own)
         });
         let configuration = Memo::new(move |_| configuration(&subject.read().document));
         Self { session, shown, subject, configuration, goal, demonstrate }
@@ -86,28 +93,63 @@ impl Tuner {
         self.shown().map(|shown| shown.figure)
     }
 
+    /// Returns the title and the bookmark of the scenario that is open, or that the run of a figure has replaced.
+    pub(crate) fn own(self) -> (String, Bookmark) {
+        let (own, bookmark) = self.own_revision();
+        (own.scenario.title.clone(), bookmark)
+    }
+
+    fn own_revision(self) -> (Shared<ValidDocument>, Bookmark) {
+        match untrack(|| self.shown()) {
+            Some(shown) => (shown.own, shown.own_bookmark),
+            None => (self.session.document.get_untracked(), self.session.bookmark()),
+        }
+    }
+
     /// Opens the run of a figure, as one undo step.
-    pub(crate) fn show_run(self, figure: &str, run: &str) {
-        let (session, Ok(run)) = (self.session, Document::parse(run)) else { return };
-        let (own, own_fault) = match untrack(|| self.shown()) {
-            Some(shown) => (shown.own, shown.own_fault),
-            None => (session.document.get_untracked(), session.selected_fault.get_untracked()),
-        };
-        (self.demonstrate)(session, &|| session.replace(&run, None));
+    pub(crate) fn show_run(self, figure: &str, run: &Document) {
+        let session = self.session;
+        if untrack(|| self.shown()).is_some_and(|shown| shown.reopen.is_some()) {
+            self.go_back();
+        }
+        let (own, own_bookmark) = self.own_revision();
+        (self.demonstrate)(session, &|| session.replace(run, None));
         let open = session.document.get_untracked();
-        if open.document == run {
+        if open.document == *run {
             session.select_fault(open.fault_ids().into_iter().next());
-            self.shown.set(Some(ShownRun { figure: figure.to_owned(), run: open, own, own_fault }));
+            self.shown.set(Some(ShownRun {
+                figure: figure.to_owned(),
+                run: open,
+                own,
+                own_bookmark,
+                reopen: None,
+            }));
             self.seek_result();
         }
     }
 
+    /// Lets `open` open a scenario that the user has made from the run of a figure. `reopen` is the way back.
+    pub(crate) fn show_edited_run(self, figure: &str, open: &dyn Fn(), reopen: Reopen) {
+        let (own, own_bookmark) = self.own_revision();
+        open();
+        let run = self.session.document.get_untracked();
+        self.shown.set(Some(ShownRun {
+            figure: figure.to_owned(),
+            run,
+            own,
+            own_bookmark,
+            reopen: Some(reopen),
+        }));
+    }
+
     /// Returns from the run of a figure, as one undo step.
     pub(crate) fn go_back(self) {
-        if let Some(shown) = untrack(|| self.shown()) {
-            self.session.replace(&shown.own.document, shown.own_fault);
-            self.seek_result();
+        let Some(shown) = untrack(|| self.shown()) else { return };
+        if let Some(reopen) = shown.reopen {
+            return reopen(self.session, &shown.own_bookmark);
         }
+        self.session.replace(&shown.own.document, shown.own_bookmark.link.fault);
+        self.seek_result();
     }
 
     /// Fits the view, and moves the playhead to the deciding event, or else to the first fault.
@@ -143,8 +185,11 @@ impl Tuner {
     fn slide_to(self, changed: Document) {
         let (session, subject) = (self.session, self.subject.get_untracked());
         let is_return = subject != session.document.get_untracked();
-        let own_fault =
-            if is_return { self.shown.get_untracked().map(|shown| shown.own_fault) } else { None };
+        let own_fault = if is_return {
+            self.shown.get_untracked().map(|shown| shown.own_bookmark.link.fault)
+        } else {
+            None
+        };
         let change = match subject.followed_by(changed) {
             Ok(changed) => Move::Replace(Box::new(changed)),
             Err(problems) => return session.rejection.set(Some(reason(&problems))),
