@@ -6,6 +6,7 @@ use leptos::{ev, html};
 use crate::browser::{address, keys, start, storage, transfer};
 use crate::panels::chapter_bar::ChapterBar;
 use crate::panels::compare::Compared;
+use crate::panels::editor::stay_at_blank_draft;
 use crate::panels::faults::{Palette, RemoveInToolbar, SelectedFault};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::header::Header;
@@ -155,6 +156,7 @@ fn Page(room: Room) -> impl IntoView {
         tabs.show(Tab::Safety);
         finder.select_when_finished(cell);
     });
+    let is_blank = stay_at_blank_draft(session, tabs);
     let new = NewDialog::new();
     let dock = NodeRef::new();
     let dock_height = height_of(dock);
@@ -167,6 +169,7 @@ fn Page(room: Room) -> impl IntoView {
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
             class:playing=playback.is_running class:intro=playback.is_introduction class:invites-drag=invites_drag class:trying=move || session.is_trying_fault()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
+            class:blank=is_blank
             class:showing-cell=move || selection.shown.read().is_some()
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <Only when=move || is_guided.get()><ChapterBar /></Only>

@@ -12,7 +12,7 @@ use leptos::task::tick;
 use scenario::link::Link;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 
 use crate::app::provide_state;
@@ -22,11 +22,10 @@ use crate::panels::lesson::question::{Answered, OpenQuestion};
 use crate::panels::now::Now;
 use crate::panels::verdict::Verdict;
 use crate::state::lesson::Answer;
+use crate::state::library::{BrowserStorage, Library};
 use crate::state::session::Session;
 use crate::ui::options::Options;
 use crate::ui::timer::after;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// A view in the document. Dropping it removes the view.
 struct Mounted {
@@ -44,7 +43,8 @@ impl Mounted {
         let shared = opened.clone();
         let handle = mount_to(root.clone(), move || {
             let link = Link::parse(link).expect("the link is valid");
-            let session = Session::resume(Some(Ok(link)), None).expect("the story is valid");
+            let library = Library::new(&BrowserStorage, Vec::new());
+            let session = Session::resume(library, Some(Ok(link)), None).expect("the story is valid");
             provide_state(session);
             shared.set(Some(session));
             view()

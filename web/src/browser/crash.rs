@@ -11,7 +11,7 @@ use scenario::link::Link;
 use wasm_bindgen::JsCast as _;
 
 use crate::browser::address;
-use crate::state::library::Start;
+use crate::state::library::{BrowserStorage, Start};
 use crate::state::run_log::{RunLog, run_log};
 
 /// Installs the panic hook.
@@ -31,15 +31,20 @@ fn on_panic(info: &PanicHookInfo<'_>) {
         let text = Some(checked.document.to_toml());
         Link { text, ..Link::default() }.fragment()
     });
+    let mut is_saved = false;
     if let Some(checked) = &now {
-        Start::recover(good.map(|good| good.document.to_toml()), &checked.document.to_toml());
+        is_saved = Start::recover(
+            &BrowserStorage,
+            good.map(|good| good.document.to_toml()),
+            &checked.document.to_toml(),
+        );
         address::clear(); // The reload must not open the document that crashed.
     }
-    show_crash_screen(&message, again.as_deref());
+    show_crash_screen(&message, again.as_deref(), is_saved);
 }
 
 /// Shows the crash screen over the page.
-fn show_crash_screen(message: &str, again: Option<&str>) {
+fn show_crash_screen(message: &str, again: Option<&str>, is_saved: bool) {
     let Some(body) = document().body() else { return };
     let element = |name: &str, class: &str, text: &str| -> Option<web_sys::Element> {
         let made = document().create_element(name).ok()?;
@@ -52,8 +57,9 @@ fn show_crash_screen(message: &str, again: Option<&str>) {
         place.set_attribute("role", "alertdialog").ok()?;
         place.set_attribute("aria-label", "Fencepost crashed").ok()?;
         let what = if again.is_some() { "The simulation crashed." } else { "The page crashed." };
-        let comfort = "This is a bug in Fencepost, not in your document. Your last working version is saved.";
-        for (name, text) in [("h2", what), ("p", comfort), ("pre", message)] {
+        let saved = if is_saved { " Your last working version is saved." } else { "" };
+        let comfort = format!("This is a bug in Fencepost, not in your document.{saved}");
+        for (name, text) in [("h2", what), ("p", &comfort), ("pre", message)] {
             let part = element(name, "", text)?;
             place.append_child(&part).ok()?;
         }

@@ -7,17 +7,19 @@ use wasm_bindgen::closure::Closure;
 
 use crate::browser::{address, storage};
 use crate::state::chapters::Chapters;
+use crate::state::library::{BrowserStorage, Library, kept_writes};
 use crate::state::playback::Playback;
 use crate::state::search;
 use crate::state::session::Session;
 
 /// Opens the link in the address; without one, the saved document or the first story.
 pub(crate) fn open_session() -> Result<Session, String> {
+    let library = Library::new(&BrowserStorage, kept_writes());
     let reloaded = storage::take_reloaded_id();
     match &address::stored_stops()[..] {
         // The address is that of a run in the scenario's place.
-        [own, _, ..] => Session::resume(Some(Link::parse(&own.fragment)), own.id.clone()),
-        _ => Session::resume(address::requested(), reloaded.or_else(address::requested_id)),
+        [own, _, ..] => Session::resume(library, Some(Link::parse(&own.fragment)), own.id.clone()),
+        _ => Session::resume(library, address::requested(), reloaded.or_else(address::requested_id)),
     }
 }
 

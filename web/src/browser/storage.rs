@@ -33,20 +33,19 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
         session.let_go_and_save();
         is_applied
     };
-    effect(move || {
-        session.document.track();
-        session.draft.track();
-        if !session.is_held() {
-            untrack(|| session.save());
-        }
-    });
+    session.save_each_change();
+    // Typed text belongs to the version on the page, and so does the step of a lesson.
+    let catch_up = move || {
+        let is_in_use = untrack(|| typing.is_pending() || lesson.is_open.get());
+        session.catch_up(!is_in_use && !document().hidden());
+    };
     for event in ["storage", "pageshow"] {
-        let _ = window_event_listener_untyped(event, move |_| session.save());
+        let _ = window_event_listener_untyped(event, move |_| catch_up());
     }
     // A phone ends a hidden tab without another event.
     let _ = window_event_listener_untyped("visibilitychange", move |_| {
         if !document().hidden() {
-            session.save();
+            catch_up();
         } else if !save_all() {
             // Half a word is no mistake: the user can come back and finish it.
             session.rejection.set(None);
@@ -67,12 +66,13 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
         session.library.keep_for_reload();
     });
     effect(move || {
+        let storage = session.library.storage;
         if let Some(key) = session.key() {
-            Start::Scenario(key.id).write();
+            Start::Scenario(key.id).write(storage);
         } else if lesson.is_open.get() {
-            Start::Lesson(session.choice.get()).write();
+            Start::Lesson(session.choice.get()).write(storage);
         } else {
-            Start::forget_lesson();
+            Start::forget_lesson(storage);
         }
     });
     let _ = window_event_listener(ev::beforeunload, move |event| {

@@ -1,7 +1,7 @@
 //! Text editor for the document. Valid text is simulated as the user types. Invalid text stays here
 //! as a draft with its errors, and the page shows the last valid version.
 
-use document::{Problem, decode};
+use document::Problem;
 use leptos::ev::{Event, FocusEvent, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
@@ -9,21 +9,20 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::panels::export::file_name;
-use crate::state::session::{Draft, Session};
+use crate::state::session::Session;
+use crate::state::tab::{OpenTab, Tab};
+use crate::ui::download;
+use crate::ui::signal::effect;
 
-/// Opens a file as a new scenario. If it is invalid, its readable parts become a draft.
-fn open_file(session: Session, bytes: &[u8]) {
-    match decode(bytes) {
-        Ok(text) => {
-            if !session.open_new(&text) {
-                session.edit_text(&text, true);
-            }
+/// Keeps the editor open while a file has never been valid: the other tabs would describe a scenario that is not the user's.
+pub(crate) fn stay_at_blank_draft(session: Session, tabs: OpenTab) -> Memo<bool> {
+    let is_blank = Memo::new(move |_| session.is_blank());
+    effect(move || {
+        if is_blank.get() && !matches!(tabs.tab.get(), Tab::Editor | Tab::Import) {
+            tabs.tab.set(Tab::Editor);
         }
-        Err(problem) => {
-            let text = String::from_utf8_lossy(bytes).into_owned();
-            session.draft.set(Some(Draft { text, problems: vec![problem] }));
-        }
-    }
+    });
+    is_blank
 }
 
 #[component]
@@ -40,6 +39,10 @@ pub(super) fn Editor() -> impl IntoView {
     let lines = NodeRef::<html::Pre>::new();
     // Everything typed between two focus changes is one undo step.
     let begins = RwSignal::new(true);
+    effect(move || {
+        session.openings.track();
+        begins.set(true);
+    });
     let typed = move |event: Event| {
         if session.edit_text(&event_target_value(&event), begins.get_untracked()) {
             begins.set(false);
@@ -61,13 +64,13 @@ pub(super) fn Editor() -> impl IntoView {
         })
     };
     let is_valid = move || problems.with(Vec::is_empty);
-    let drop_draft = move |_: MouseEvent| session.draft.set(None);
+    let drop_draft = move |_: MouseEvent| session.revert_draft();
     let opened = move |event: Event| {
         let input: web_sys::HtmlInputElement = event_target(&event);
         let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
         spawn_local(async move {
             if let Ok(buffer) = JsFuture::from(file.array_buffer()).await {
-                open_file(session, &js_sys::Uint8Array::new(&buffer).to_vec());
+                session.open_file(&js_sys::Uint8Array::new(&buffer).to_vec());
             }
             input.set_value("");
         });
@@ -75,8 +78,19 @@ pub(super) fn Editor() -> impl IntoView {
     let save = move |event: MouseEvent| {
         let link: web_sys::Element = event_target(&event);
         let text = js_sys::encode_uri_component(&written.get_untracked());
-        let _ = link.set_attribute("download", &file_name(session, "toml"));
+        let name = match session.draft.get_untracked() {
+            Some(draft) => download::file_name(&draft.title(), "draft.toml"),
+            None => file_name(session, "toml"),
+        };
+        let _ = link.set_attribute("download", &name);
         let _ = link.set_attribute("href", &format!("data:text/plain;charset=utf-8,{text}"));
+    };
+    let state = move || {
+        if session.is_blank() {
+            "This file is a new scenario. It runs once you have corrected the errors below."
+        } else {
+            "Errors below. The page shows the last valid version, and takes no other edits."
+        }
     };
     view! {
         <div class="chips">
@@ -84,7 +98,9 @@ pub(super) fn Editor() -> impl IntoView {
                 "Open file…"
                 <input id="open-file" class="visually-hidden" type="file" on:change=opened />
             </label>
-            <a id="save-file" class="chip" href="#" on:click=save>"Save file"</a>
+            <a id="save-file" class="chip" href="#" on:click=save>
+                {move || if is_valid() { "Save file" } else { "Save file with its errors" }}
+            </a>
         </div>
         <div class="editor">
             <pre class="lines" aria-hidden="true" node_ref=lines>{numbers}</pre>
@@ -98,8 +114,8 @@ pub(super) fn Editor() -> impl IntoView {
         <div id="document-problems" aria-live="polite">
             <p class="hint" hidden=move || !is_valid()>"Edits run as soon as the document is valid."</p>
             <div class="refusal" hidden=is_valid>
-                <span>"Errors below. The page shows the last valid version."</span>
-                <button type="button" class="chip" on:click=drop_draft>"Revert"</button>
+                <span>{state}</span>
+                <button type="button" class="chip" hidden=move || session.is_blank() on:click=drop_draft>"Revert"</button>
             </div>
             <ul class="problems">{move || problems.get().into_iter().map(|problem| view! { <ProblemRow problem area /> }).collect_view()}</ul>
         </div>

@@ -35,6 +35,7 @@ fn Revision(row: HistoryRow) -> impl IntoView {
     let HistoryRow { nth, inset, skipped, summary } = row;
     let is_open = summary.is_none();
     let summary = summary.unwrap_or_else(|| session.summary());
+    let can_compare = !is_open && !summary.is_of_draft();
     let skipped = match skipped {
         0 => None,
         1 => Some("1 more change".to_owned()),
@@ -53,7 +54,7 @@ fn Revision(row: HistoryRow) -> impl IntoView {
             <button type="button" class="row-button" on:click=move |_| session.open_revision(nth)>
                 <b>{unbroken(&change)}</b>" "<span>{summary.sentence}</span>
             </button>
-            {(!is_open).then(|| view! { " "<button type="button" class="chip" aria-label=label on:click=compare>"Compare"</button> })}
+            {can_compare.then(|| view! { " "<button type="button" class="chip" aria-label=label on:click=compare>"Compare"</button> })}
         </li>
     }
 }

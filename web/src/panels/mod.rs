@@ -5,7 +5,7 @@ pub(crate) mod chapter_bar;
 mod chapters;
 mod code;
 pub(crate) mod compare;
-mod editor;
+pub(crate) mod editor;
 pub(crate) mod events;
 mod export;
 pub(crate) mod faults;

@@ -3,7 +3,8 @@
 use leptos::ev;
 use leptos::prelude::*;
 
-use crate::state::session::Session;
+use crate::state::session::{DRAFT_REJECTION, Session};
+use crate::state::tab::{OpenTab, Tab};
 use crate::ui::pointer::pressed_element;
 use crate::ui::signal::{SetIfChanged as _, effect};
 use crate::ui::timer::Debounce;
@@ -44,10 +45,23 @@ pub(crate) fn Rejection() -> impl IntoView {
             hide.call(move || session.notice.set(None));
         }
     });
+    // A figure has no tabs, and no draft.
+    let tabs = use_context::<OpenTab>();
+    let way_to_errors = move || {
+        let tabs = tabs.filter(|_| session.rejection.read().as_deref() == Some(DRAFT_REJECTION))?;
+        let show = move |_| {
+            session.rejection.set(None);
+            tabs.show(Tab::Editor);
+        };
+        Some(
+            view! { <button id="show-errors" type="button" class="chip" on:click=show>"Show errors"</button> },
+        )
+    };
     view! {
         <div id="refusal" role="status" aria-live="polite">
             <p class="refusal" hidden=move || text.read().is_none()>
                 <span>{move || text.get().unwrap_or_default()}</span>
+                {way_to_errors}
                 <button type="button" class="chip" on:click=close>"Dismiss"</button>
             </p>
             <p class="notice" hidden=move || session.notice.with(Option::is_none)>

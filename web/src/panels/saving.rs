@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::state::library::Item;
-use crate::state::session::Session;
+use crate::state::session::{Session, is_blank_text};
 use crate::ui::download::{blob, file_name, save};
 use crate::ui::flow::Only;
 use crate::ui::signal::effect;
@@ -17,7 +17,9 @@ pub(super) fn download(item: &Item) {
         }
     };
     let Some(entry) = &item.entry else { return file(&item.json, "txt") };
-    file(&entry.text, "toml");
+    if entry.draft.is_none() || !is_blank_text(&entry.text) {
+        file(&entry.text, "toml");
+    }
     if let Some(draft) = &entry.draft {
         file(draft, "draft.toml");
     }
@@ -35,7 +37,11 @@ pub(super) fn SaveStatus() -> impl IntoView {
         } else if typing.is_pending() {
             "not saved yet"
         } else if items.iter().any(|item| item.key == key) {
-            "saved in this browser"
+            if session.draft.read().is_some() {
+                "Document has errors; kept as a draft"
+            } else {
+                "saved in this browser"
+            }
         } else if items.iter().any(|item| item.key.id == key.id) {
             "changed in another tab"
         } else {
@@ -45,12 +51,21 @@ pub(super) fn SaveStatus() -> impl IntoView {
     view! { <span id="saved" class="hint">{status}</span> }
 }
 
-/// The warning that the storage has rejected a scenario. Once dismissed, it returns for the next scenario.
+/// The warning that the storage has rejected a scenario or progress. Once dismissed, it returns for the next scenario.
 #[component]
 pub(crate) fn SaveFailure() -> impl IntoView {
     let library = Session::from_context().library;
-    let ids =
-        Memo::new(move |_| library.unsaved().iter().map(|item| item.key.id.clone()).collect::<Vec<_>>());
+    // The progress has the empty id.
+    let ids = Memo::new(move |_| {
+        let progress = library.has_unsaved_progress.get().then(String::new);
+        library.unsaved().iter().map(|item| item.key.id.clone()).chain(progress).collect::<Vec<_>>()
+    });
+    let has_scenario = move || !library.unsaved().is_empty();
+    let what = move || match (has_scenario(), library.has_unsaved_progress.get()) {
+        (true, true) => "Your changes and your progress are",
+        (true, false) => "Your changes are",
+        (false, _) => "Your progress is",
+    };
     let dismissed = RwSignal::new(Vec::new());
     effect(move || {
         let ids = ids.get();
@@ -60,8 +75,8 @@ pub(crate) fn SaveFailure() -> impl IntoView {
     view! {
         <Only when=move || ids.read().iter().any(|id| !dismissed.read().contains(id))>
             <p id="unsaved" class="refusal" role="alert">
-                <span>"Your changes are not saved: the browser's storage is full or blocked."</span>
-                <button type="button" class="chip" data-do="download" on:click=download_all>"Download"</button>
+                <span>{what}" not saved: the browser's storage is full or blocked."</span>
+                <button type="button" class="chip" data-do="download" hidden=move || !has_scenario() on:click=download_all>"Download"</button>
                 <button type="button" class="chip" on:click=move |_| dismissed.set(ids.get())>"Dismiss"</button>
             </p>
         </Only>

@@ -172,6 +172,9 @@ impl Chapters {
     /// Makes the move that the bar offers, as one undo step. It takes back the edits that would hide its point.
     pub(crate) fn make_next_move(self, next: &ChapterMove) {
         self.session.let_go();
+        if !self.session.accepts_edit() {
+            return;
+        }
         let (open, run) = (self.session.document.get_untracked(), self.session.run.get_untracked());
         let variants = self.variants.get_untracked();
         let target = variants.iter().find(|each| each.name.as_deref() == Some(next.variant));
@@ -204,7 +207,9 @@ impl Chapters {
         // The fence changes only the outcome, which is easier to see in a picture that holds still.
         let has_other_events =
             moved.scenario.lock != open.scenario.lock || moved.scenario.fault != open.scenario.fault;
-        session.commit_valid(Shared::new(moved));
+        if !session.commit_valid(Shared::new(moved)) {
+            return;
+        }
         // The bar says what the move has changed.
         session.before_edit.set(None);
         let notice = match lost {
@@ -248,7 +253,10 @@ impl Chapters {
         let (session, variants) = (self.session, self.variants.get_untracked());
         let open = session.document.get_untracked();
         if let Some(current) = Variant::nearest(&variants, &open.document) {
-            session.demonstrate(&|| session.replace(&current.without_edits(&open.document), None));
+            session.demonstrate(&|| {
+                session.revert_draft();
+                session.replace(&current.without_edits(&open.document), None);
+            });
             session.fit();
         }
     }

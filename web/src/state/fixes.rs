@@ -186,7 +186,9 @@ impl FixFinder {
     pub(crate) fn apply(self, name: &str, changed: &str, result: &str, compare: Compare) {
         let Ok(fixed) = Document::parse(changed) else { return };
         let original = self.session.document.get_untracked();
-        self.session.commit_document(&fixed);
+        if !self.session.commit_document(&fixed) {
+            return;
+        }
         compare.applied(name.to_owned(), &original.document);
         self.applied.set(Some((self.session.document.get_untracked(), format!("Applied: {name}. {result}"))));
     }

@@ -149,7 +149,7 @@ impl Importer {
             && total <= FILE_BYTES_MAX as u64
             && let Some(text) = scenario_in(&part(only, 0, total).await?)
         {
-            return text.map(Content::Scenario);
+            return Ok(Content::Scenario(text));
         }
         let (mut reader, mut done) = (Reader::quoting(), 0);
         for input in inputs {
@@ -170,9 +170,9 @@ impl Importer {
     fn show(self, read: Result<Content, Failure>) {
         match read {
             Ok(Content::Scenario(text)) => {
-                self.session.open_new(&text);
+                let is_valid = self.session.open_new(&text);
                 self.session.notice.set(Some("Scenario opened.".to_owned()));
-                self.tabs.show(Tab::Now);
+                self.tabs.show(if is_valid { Tab::Now } else { Tab::Editor });
             }
             Ok(Content::Link(opened)) => {
                 self.session.switch_to(opened, None);
@@ -209,20 +209,20 @@ fn link_in_picture(bytes: &[u8]) -> Option<Result<OpenRequest, Failure>> {
     Some(opened.map_err(|why| Failure::Other(format!("{}.", capitalised(&why)))))
 }
 
-/// Returns the text of a valid scenario document, or the problems of an invalid one; `None` for other text.
-fn scenario_in(bytes: &[u8]) -> Option<Result<String, Failure>> {
+/// Returns the text of a scenario document, valid or not; `None` for other text.
+fn scenario_in(bytes: &[u8]) -> Option<String> {
     let text = decode(bytes).ok()?;
     let document = Document::parse(&text);
     let has_sections = document
         .as_ref()
         .is_ok_and(|document| ["lock", "worker"].iter().all(|key| document.at(key).is_some()));
-    let is_meant = has_sections || text.lines().any(|line| line.trim() == "[[worker]]");
-    match document.and_then(|document| document.scenario()) {
-        Ok(_) => Some(Ok(text)),
-        Err(problems) => {
-            is_meant.then(|| Err(Failure::Other(format!("The scenario is invalid: {problems}"))))
-        }
-    }
+    // A typo can break the syntax, or the name of one of the two sections.
+    let has_header = text.lines().any(|line| ["[lock]", "[[worker]]"].contains(&line.trim()));
+    let is_broken_json = document.is_err()
+        && text.trim_start().starts_with('{')
+        && ["\"version\":", "\"lock\":", "\"worker\":"].iter().all(|key| text.contains(key));
+    let is_valid = || document.is_ok_and(|document| document.scenario().is_ok());
+    (has_sections || has_header || is_broken_json || is_valid()).then_some(text)
 }
 
 #[cfg(test)]
@@ -232,8 +232,11 @@ mod tests {
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_scenario_is_told_from_other_text() {
         let text = scenario::stories()[0].text;
-        assert!(scenario_in(text.as_bytes()) == Some(Ok(text.to_owned())));
-        assert!(matches!(scenario_in(format!("{text}\n= 1").as_bytes()), Some(Err(Failure::Other(_)))));
+        assert!(scenario_in(text.as_bytes()) == Some(text.to_owned()));
+        let json = r#"{"version": 1, "lock": {"kind": "redis"} "worker": []}"#.to_owned();
+        for invalid in [format!("{text}\n= 1"), text.replace("[[worker]]", "[[wroker]]"), json] {
+            assert!(scenario_in(invalid.as_bytes()) == Some(invalid));
+        }
         assert!(scenario_in(br#"{"kind": "Lease", "spec": {}}"#).is_none());
     }
 }

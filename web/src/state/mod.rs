@@ -27,4 +27,6 @@ pub(crate) mod session;
 pub(crate) mod tab;
 pub(crate) mod trail;
 pub(crate) mod tune;
+#[cfg(all(test, target_arch = "wasm32"))]
+mod two_tabs;
 pub(crate) mod zoom;

@@ -7,7 +7,8 @@ use leptos::prelude::document;
 use leptos::prelude::window;
 
 thread_local! {
-    static ASKED: bool = window().location().search().is_ok_and(|search| search.contains("measure"));
+    static ASKED: bool =
+        web_sys::window().is_some_and(|window| window.location().search().is_ok_and(|search| search.contains("measure")));
 }
 
 /// Writes the size of the program's memory in bytes to the root element.

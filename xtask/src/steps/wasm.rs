@@ -23,10 +23,14 @@ const AS_THE_PAGE: [&str; 6] = [
 
 pub(super) fn in_node(context: &Context<'_>) -> Result<()> {
     which::which("node").context("node not found; install Node.js")?;
-    test_report::run(wasm_pack(context, &["--node", "tests"]).args(AS_THE_PAGE))
+    test_report::run(wasm_pack(context, &["--node", "tests"]).args(AS_THE_PAGE).args([
+        "--",
+        "--skip",
+        "component_tests::",
+    ]))
 }
 
-/// Runs the programs of [`in_node`] again, and the tests of `web`, which need a browser.
+/// Runs the programs of [`in_node`] again, with the tests of components, which need a browser.
 pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
     let tests = wasm_pack(context, &["--headless", "--chrome", "tests"]).args(AS_THE_PAGE);
     test_report::run(tests.env("WASM_BINDGEN_USE_BROWSER", "1"))

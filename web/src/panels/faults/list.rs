@@ -68,6 +68,8 @@ fn Row(id: Memo<String>) -> impl IntoView {
             Path::fault(&id.get_untracked(), FaultKey::ENABLED).into(),
             event_target_checked(&event).to_string(),
         )]);
+        // The edit can be rejected.
+        event_target::<web_sys::HtmlInputElement>(&event).set_checked(untrack(is_on));
     };
     // The next field of the same fault keeps the answer to the edit of the previous one.
     let select = move |_| {

@@ -18,7 +18,8 @@ use crate::ui::typing::{TypedField, trimmed};
 #[derive(Clone, Copy)]
 struct OwnList {
     ctx: GalleryContext,
-    /// Scenarios that were deleted in this tab, the last one at the end.
+    /// Scenarios that were deleted in this tab, the last one at the end. They keep their rows, so that no other row
+    /// moves under the pointer.
     deleted: RwSignal<Vec<Shared<Item>>>,
     /// Reason why the last action failed.
     problem: RwSignal<Option<String>>,
@@ -68,26 +69,29 @@ pub(super) fn OwnScenarios(ctx: GalleryContext) -> impl IntoView {
         {
             return before.clone();
         }
-        own_scenarios(ctx)
+        let mut items = own_scenarios(ctx);
+        for deleted in list.deleted.read().iter().filter(|item| ctx.matches(&item.title())) {
+            if items.iter().all(|item| item.key != deleted.key) {
+                items.insert(
+                    items.partition_point(|item| item.changed_ms() > deleted.changed_ms()),
+                    deleted.clone(),
+                );
+            }
+        }
+        items
     });
-    let deleted = move || list.deleted.read().last().map(|item| format!("Deleted “{}”.", item.title()));
-    let undo = move |_| {
-        let Some(item) = list.deleted.write().pop() else { return };
-        list.report(Ok(item.key.clone()));
-        ctx.session.library.restore(item);
+    let said = move || {
+        let deleted = || list.deleted.read().last().map(|item| format!("Deleted “{}”.", item.title()));
+        list.problem.get().map(|why| format!("Not applied: {why}")).or_else(deleted)
     };
     view! {
-        <section id="gallery-recent" hidden=move || items.read().is_empty() && deleted().is_none()>
+        <section id="gallery-recent" hidden=move || items.read().is_empty()>
             <h3>"Your scenarios"</h3>
             <p id="own-hint" class="hint">"A browser can clear this list (Safari does after a week without a visit), so download what you want to keep."</p>
             <ul class="story-rows own-rows">
                 <For each=move || items.get() key=|item| item.key.clone() let:item><Row list item /></For>
             </ul>
-            <p class="own-said" role="status">
-                <span>{deleted}</span>
-                <button id="undo-delete" type="button" class="chip" hidden=move || deleted().is_none() on:click=undo>"Undo"</button>
-                <span>{move || list.problem.get().map(|why| format!("Not applied: {why}"))}</span>
-            </p>
+            <p class="own-said" role="status">{said}</p>
         </section>
     }
 }
@@ -136,24 +140,36 @@ fn Row(list: OwnList, item: Shared<Item>) -> impl IntoView {
     let delete = move |_| {
         library.delete(&item.get_value().key);
         list.deleted.write().push(item.get_value());
+        list.problem.set(None);
         focus_soon("#undo-delete".to_owned());
     };
+    let is_this = move |other: &Shared<Item>| other.key == item.read_value().key;
+    let is_deleted = Memo::new(move |_| list.deleted.read().iter().any(is_this));
+    let undo_id = move || list.deleted.read().last().is_some_and(is_this).then_some("undo-delete");
+    let restore = move |_| {
+        list.deleted.write().retain(|other| !is_this(other));
+        list.report(Ok(item.get_value().key.clone()));
+        library.restore(item.get_value());
+    };
+    let is_locked = move || is_unreadable || is_deleted.get();
     let is_open = move || session.key().as_ref() == Some(&item.get_value().key);
     let is_unsaved = move || library.unsaved().contains(&item.get_value());
     let bare_title = Signal::derive(move || {
         item.get_value().entry.as_ref().map(|entry| entry.title.clone()).unwrap_or_default()
     });
     view! {
-        <li data-scenario=id aria-current=move || is_open().then_some("true")>
-            <button type="button" class="row-button" data-do="open" hidden=is_renaming disabled=is_unreadable on:click=open>
+        <li data-scenario=move || (!is_deleted.get()).then(|| id.clone()) class:deleted=is_deleted
+            aria-current=move || is_open().then_some("true")>
+            <button type="button" class="row-button" data-do="open" hidden=is_renaming disabled=is_locked on:click=open>
                 <b>{title.clone()}</b>" "<span class="hint">{about}{move || is_unsaved().then_some(" · not saved")}</span>
             </button>
             {move || is_renaming.get().then(|| title_field(TypedField::new(bare_title, trimmed, rename), done))}
             <div role="group" aria-label=title>
-                <button type="button" class="link" data-do="rename" hidden=is_unreadable on:click=begin_renaming>"Rename"</button>
-                <button type="button" class="link" data-do="duplicate" hidden=is_unreadable on:click=duplicate>"Duplicate"</button>
-                <button type="button" class="link" data-do="download" on:click=move |_| download(&item.get_value())>"Download"</button>
-                <button type="button" class="link" data-do="delete" on:click=delete>"Delete"</button>
+                <button id=undo_id type="button" class="link" data-do="restore" hidden=move || !is_deleted.get() on:click=restore>"Undo delete"</button>
+                <button type="button" class="link" data-do="rename" hidden=is_locked on:click=begin_renaming>"Rename"</button>
+                <button type="button" class="link" data-do="duplicate" hidden=is_locked on:click=duplicate>"Duplicate"</button>
+                <button type="button" class="link" data-do="download" hidden=is_deleted on:click=move |_| download(&item.get_value())>"Download"</button>
+                <button type="button" class="link" data-do="delete" hidden=is_deleted on:click=delete>"Delete"</button>
             </div>
         </li>
     }

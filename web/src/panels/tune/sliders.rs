@@ -61,7 +61,7 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
     };
     let slid = move |event: Event| {
         let is_cancelled = is_pressed.get_value() && !untrack(|| session.is_dragging());
-        if is_cancelled {
+        if is_cancelled || !session.accepts_edit() {
             // The browser goes on moving the thumb until the release.
             untrack(|| show(input, slider));
         } else if let Ok(value) = event_target_value(&event).parse() {

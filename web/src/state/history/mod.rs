@@ -1,5 +1,5 @@
 //! Edit history as a tree of revisions. Undo opens the parent of a revision. An edit after an undo
-//! adds a branch, so that no revision is lost.
+//! adds a branch, so that no revision is lost. A draft becomes a revision when the user leaves it.
 
 mod stored;
 
@@ -51,6 +51,11 @@ impl RevisionSummary {
         let banner = run.banner(Move::Opened);
         Self { sentence: banner.headline, tone: banner.colour.tone() }
     }
+
+    /// A draft has no run, and so no sentence.
+    pub(crate) fn is_of_draft(&self) -> bool {
+        self.sentence.is_empty()
+    }
 }
 
 /// Text of a revision: complete, or as the difference from its parent. So thousands of small edits
@@ -97,19 +102,65 @@ impl History {
         self.open = new;
     }
 
-    /// Saves the open revision, opens another and returns its text.
-    pub(crate) fn check_out(&mut self, to: usize, text: &str, summary: RevisionSummary) -> Option<String> {
+    /// Opens another revision, or returns false. The open one must be saved.
+    pub(crate) fn check_out(&mut self, to: usize) -> bool {
         if to == self.open || to >= self.all.len() {
-            return None;
+            return false;
         }
-        self.save_current(text, summary);
         self.open = to;
         let mut at = to;
         while let Some(from) = self.all[at].from {
             self.all[from].next = Some(at);
             at = from;
         }
-        Some(self.text_of(to))
+        true
+    }
+
+    /// Returns the text of the open revision, which must be saved.
+    pub(crate) fn open_text(&self) -> String {
+        self.text_of(self.open)
+    }
+
+    /// Returns true if the text of the open revision is saved. Then an edit needs a new revision.
+    pub(crate) fn is_open_saved(&self) -> bool {
+        self.all[self.open].snapshot.is_some()
+    }
+
+    /// Opens a child with an invalid text. The open revision must be saved.
+    pub(crate) fn open_draft(&mut self, text: &str) {
+        match self.next_with(text) {
+            Some(known) => self.open = known,
+            None => {
+                self.append();
+                self.save_current(text, RevisionSummary { sentence: String::new(), tone: Tone::Plain });
+            }
+        }
+    }
+
+    /// If the open revision is a draft, opens the valid one before it and returns the draft's text.
+    pub(crate) fn close_draft(&mut self) -> Option<String> {
+        let text = self.is_draft(self.open).then(|| self.open_text());
+        while self.is_draft(self.open)
+            && let Some(from) = self.previous()
+        {
+            self.open = from;
+        }
+        text
+    }
+
+    fn is_draft(&self, nth: usize) -> bool {
+        self.all[nth].snapshot.as_ref().is_some_and(|snapshot| snapshot.summary.is_of_draft())
+    }
+
+    /// Returns the target of redo if it has this text.
+    fn next_with(&self, text: &str) -> Option<usize> {
+        self.next_open().filter(|next| self.text_of(*next) == text)
+    }
+
+    /// Returns true if redo has a target. From a draft, it has one only if an undo has led there.
+    pub(crate) fn can_redo(&self, draft: Option<&str>) -> bool {
+        let from = draft.map_or(Some(self.open), |draft| self.next_with(draft));
+        from.is_some_and(|from| self.all[from].next.is_some())
     }
 
     /// Opens the first revision and returns its text. The open revision must be saved.
@@ -131,6 +182,11 @@ impl History {
     /// Describes how a revision differs from its parent. `open` is the document of the open revision.
     pub(crate) fn change_of(&mut self, nth: usize, open: &Document) -> String {
         let Some(from) = self.all[nth].from else { return "Original".to_owned() };
+        if self.is_draft(nth) {
+            return "Draft with errors".to_owned();
+        } else if self.is_draft(from) {
+            return "Draft reverted".to_owned();
+        }
         if let Some(Snapshot { change: Some(known), .. }) = &self.all[nth].snapshot {
             return known.clone();
         }
@@ -273,6 +329,14 @@ mod tests {
         RevisionSummary { sentence: what.into(), tone: Tone::Plain }
     }
 
+    impl History {
+        /// Saves the open revision, opens another and returns its text.
+        pub(super) fn switch(&mut self, to: usize, text: &str, summary: RevisionSummary) -> Option<String> {
+            self.save_current(text, summary);
+            self.check_out(to).then(|| self.open_text())
+        }
+    }
+
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_text_comes_back_as_it_was() {
         let texts =
@@ -283,10 +347,10 @@ mod tests {
         }
         let mut open = texts[4].to_string();
         for nth in [2, 0, 4, 3, 1, 4] {
-            open = history.check_out(nth, &open, summary(&open)).expect("another revision opens");
+            open = history.switch(nth, &open, summary(&open)).expect("another revision opens");
             assert_eq!(open, texts[nth]);
         }
-        assert_eq!(history.check_out(4, &open, summary("")), None, "the revision is open already");
+        assert_eq!(history.switch(4, &open, summary("")), None, "the revision is open already");
     }
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
@@ -296,12 +360,12 @@ mod tests {
         history.branch("b", summary("b"));
         // Back from "c" to "a", and another way from there.
         assert_eq!(history.previous(), Some(1));
-        assert_eq!(history.check_out(0, "c", summary("c")).as_deref(), Some("a"));
+        assert_eq!(history.switch(0, "c", summary("c")).as_deref(), Some("a"));
         assert_eq!((history.previous(), history.next_open()), (None, Some(1)));
         history.branch("a", summary("a"));
         assert_eq!((history.previous(), history.next_open()), (Some(0), None));
-        assert_eq!(history.check_out(2, "d", summary("d")).as_deref(), Some("c"));
-        assert_eq!(history.check_out(0, "c", summary("c")).as_deref(), Some("a"));
+        assert_eq!(history.switch(2, "d", summary("d")).as_deref(), Some("c"));
+        assert_eq!(history.switch(0, "c", summary("c")).as_deref(), Some("a"));
         assert_eq!(history.next_open(), Some(1), "the child that was open last");
         let rows: Vec<(usize, usize)> =
             history.visible_rows(99).iter().map(|row| (row.nth, row.inset)).collect();
@@ -330,7 +394,7 @@ mod tests {
             history.branch(&format!("for = \"{nth}ms\"\n{rest}"), summary("fault.a-pause.for"));
         }
         assert!(history.bytes() < 1_200_000, "{} bytes", history.bytes());
-        let text = history.check_out(4_321, "", summary("")).expect("another revision opens");
+        let text = history.switch(4_321, "", summary("")).expect("another revision opens");
         assert!(text.starts_with("for = \"4321ms\"\n#"), "{}", &text[..20]);
     }
 }

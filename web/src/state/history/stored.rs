@@ -128,7 +128,7 @@ mod tests {
     fn a_long_history_keeps_its_original_its_branches_and_its_newest_revisions() {
         let mut history = History::new();
         history.branch("original", summary());
-        history.check_out(0, "branch", summary());
+        history.switch(0, "branch", summary());
         for nth in 0..300 {
             history.branch(&format!("für {nth} s"), summary());
         }

@@ -19,29 +19,36 @@ fn line_of(chapter: &Chapter) -> String {
 }
 
 impl SavedProgress {
-    fn of_chapter(&self, chapter: &Chapter) -> LessonProgress {
-        let (mut progress, earlier) = (self.of(&line_of(chapter)), self.of(BY_POSITION));
-        let Some(position) = CHAPTERS.iter().position(|released| released.name == chapter.name) else {
-            return progress;
-        };
-        if let Some(answer) = earlier.answer_to(position) {
-            progress.put_at(0, answer);
-        }
-        if earlier.step == position + 1 {
-            progress.step = LEADING;
-        }
-        progress
+    /// Replaces the line of an earlier release with a line for each chapter.
+    pub(super) fn with_named_chapters(mut self) -> Self {
+        let earlier = self.of(BY_POSITION);
+        self.forget(BY_POSITION);
+        self.change_chapters(&|chapter, progress| {
+            let Some(position) = CHAPTERS.iter().position(|released| released.name == chapter.name) else {
+                return;
+            };
+            if let Some(answer) = earlier.answer_to(position) {
+                progress.put_at(0, answer);
+            }
+            if earlier.step == position + 1 {
+                progress.step = LEADING;
+            }
+        });
+        self
     }
 
-    /// Changes the progress of each chapter. The first change replaces the line of an earlier release.
+    fn of_chapter(&self, chapter: &Chapter) -> LessonProgress {
+        self.of(&line_of(chapter))
+    }
+
+    /// Changes the progress of each chapter.
     fn change_chapters(&mut self, change: &dyn Fn(&Chapter, &mut LessonProgress)) {
-        let before: Vec<LessonProgress> =
-            PAGE_CHAPTERS.iter().map(|chapter| self.of_chapter(chapter)).collect();
-        let mut after = before.clone();
-        PAGE_CHAPTERS.iter().zip(&mut after).for_each(|(chapter, progress)| change(chapter, progress));
-        if after != before {
-            self.forget(BY_POSITION);
-            after.into_iter().for_each(|progress| self.take(progress));
+        for chapter in PAGE_CHAPTERS.iter() {
+            let mut progress = self.of_chapter(chapter);
+            change(chapter, &mut progress);
+            if progress != self.of_chapter(chapter) {
+                self.take(progress);
+            }
         }
     }
 }
@@ -80,7 +87,7 @@ mod tests {
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn progress_by_position_becomes_progress_by_name() {
-        let mut saved = SavedProgress::read("\nchapters 2 ++\nplayground 1 ++");
+        let mut saved = SavedProgress::read("\nchapters 2 ++\nplayground 1 ++").with_named_chapters();
         let state = |saved: &SavedProgress| -> Vec<(bool, usize)> {
             let all = PAGE_CHAPTERS.iter().map(|chapter| saved.of_chapter(chapter));
             all.map(|progress| (progress.answer_to(0).is_some(), progress.step)).collect()

@@ -6,8 +6,9 @@
 
 mod chapters;
 mod playground;
-mod progress;
+pub(super) mod progress;
 mod repair;
+pub(super) mod stored;
 mod unneeded;
 
 use document::Document;
@@ -45,7 +46,7 @@ pub(crate) struct Lesson {
 
 impl Lesson {
     pub(crate) fn new(session: Session, playback: Playback, tabs: OpenTab) -> Self {
-        let saved_progress = RwSignal::new(SavedProgress::kept());
+        let saved_progress = stored::progress(session);
         let story = Memo::new(move |_| session.choice.with(|choice| choice.story.clone()));
         let steps = Memo::new(move |_| Shared::new(story.with(|story| steps(story))));
         let is_open = Memo::new(move |_| session.wants_lesson.get() && steps.with(|steps| !steps.is_empty()));
@@ -82,7 +83,6 @@ impl Lesson {
             hidden_after,
         };
         effect(move || session.hide_after(hidden_after.get()));
-        effect(move || saved_progress.with(SavedProgress::keep));
         lesson
     }
 
@@ -253,11 +253,7 @@ impl Lesson {
     /// Goes to the first step and clears the answers.
     pub(crate) fn start_over(self) {
         self.undo_task();
-        self.change(|progress| {
-            let was_finished = progress.was_finished;
-            *progress = LessonProgress::at_first_step(&progress.story);
-            progress.was_finished = was_finished;
-        });
+        self.change(LessonProgress::start_over);
         self.show_step();
     }
 
@@ -308,8 +304,8 @@ impl Lesson {
             self.show_variant(&step);
         }
         self.session.demonstrate(&|| {
+            self.session.revert_draft();
             self.session.reset();
-            self.session.draft.set(None);
         });
         self.show_step();
     }

@@ -150,6 +150,9 @@ impl Playground {
     /// Begins the goal with this index. A later repair keeps the cards of an earlier one.
     pub(crate) fn go(self, place: usize) {
         let (session, goal) = (self.session, PlaygroundGoal::ALL[place]);
+        if !session.accepts_edit() {
+            return;
+        }
         let open = session.document.get_untracked();
         let follows_repair = self.is_at_repair.get_untracked() && self.place.get_untracked() < place;
         match if follows_repair { goal.with_repairs_of(&open.scenario) } else { goal.first_document() } {

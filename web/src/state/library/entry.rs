@@ -1,7 +1,7 @@
 //! The stored form of a scenario, and its key. Later releases must read both.
 
 use document::{Document, Value};
-use js_sys::{Date, Math};
+use js_sys::Math;
 use serde::{Deserialize, Serialize};
 
 use crate::state::session::Choice;
@@ -99,8 +99,8 @@ pub(crate) struct Item {
 }
 
 impl Item {
-    pub(super) fn new(key: Key, entry: Entry) -> Self {
-        let entry = Entry { changed_ms: Date::now() as u64, ..entry };
+    pub(super) fn new(key: Key, entry: Entry, changed_ms: u64) -> Self {
+        let entry = Entry { changed_ms, ..entry };
         Self { key, json: serde_json::to_string(&entry).unwrap_or_default(), entry: Some(entry) }
     }
 
@@ -113,7 +113,7 @@ impl Item {
         entry.choice().label(if entry.title.is_empty() { "Untitled" } else { &entry.title })
     }
 
-    pub(super) fn changed_ms(&self) -> u64 {
+    pub(crate) fn changed_ms(&self) -> u64 {
         self.entry.as_ref().map_or(0, |entry| entry.changed_ms)
     }
 }

@@ -14,51 +14,66 @@ use leptos::prelude::*;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 pub(crate) use entry::{Entry, Item, Key};
-pub(crate) use reload::{PENDING_WRITES, history_state};
+pub(crate) use reload::{PENDING_WRITES, history_state, kept_writes};
 pub(crate) use start::Start;
+pub(crate) use storage::{BrowserStorage, Storage};
 
 /// The list of the user's scenarios.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(crate) struct Library {
+    pub(crate) storage: &'static dyn Storage,
     /// Stored and unsaved scenarios, the newest first.
     pub(crate) items: RwSignal<Vec<Shared<Item>>>,
     pending: RwSignal<Vec<PendingWrite>>,
+    /// Notifies its readers when another tab may have changed the storage.
+    pub(crate) changed_elsewhere: Trigger,
+    /// True while the storage rejects the progress in lessons, chapters and goals.
+    pub(crate) has_unsaved_progress: RwSignal<bool>,
 }
 
 /// A write that the storage has not accepted yet.
 #[derive(Clone, PartialEq)]
-struct PendingWrite {
+pub(crate) struct PendingWrite {
     item: Shared<Item>,
     /// Keys to remove after the write.
     outdated: Vec<String>,
 }
 
 impl PendingWrite {
-    fn attempt(&self) -> bool {
-        let is_written = storage::write(&self.item.key.name(), &self.item.json);
+    fn attempt(&self, storage: &dyn Storage) -> bool {
+        let is_written = storage.write(&self.item.key.name(), &self.item.json);
         if is_written {
-            self.outdated.iter().for_each(|name| storage::remove(name));
+            self.outdated.iter().for_each(|name| storage.remove(name));
         }
         is_written
     }
 }
 
 impl Library {
-    /// Reads the storage, and takes up the writes that were pending before a reload.
-    pub(crate) fn open() -> Self {
-        let library = Self { items: RwSignal::default(), pending: RwSignal::new(reload::kept_writes()) };
-        library.sync();
-        library
+    /// Creates a library with the writes that were pending before a reload. It is empty until [`Self::sync`].
+    pub(crate) fn new(storage: &'static dyn Storage, pending: Vec<PendingWrite>) -> Self {
+        Self {
+            storage,
+            items: RwSignal::default(),
+            pending: RwSignal::new(pending),
+            changed_elsewhere: Trigger::new(),
+            has_unsaved_progress: RwSignal::new(false),
+        }
+    }
+
+    /// Returns the writes that the storage has not accepted.
+    pub(crate) fn pending_writes(self) -> Vec<PendingWrite> {
+        self.pending.get()
     }
 
     /// Attempts the pending writes, and reads the changes of other tabs.
     pub(crate) fn sync(self) {
         let mut pending = self.pending.get_untracked();
-        pending.retain(|write| !write.attempt());
+        pending.retain(|write| !write.attempt(self.storage));
         let is_outdated = |name: &String| pending.iter().any(|write| write.outdated.contains(name));
-        let stored = storage::names().into_iter().filter(|name| !is_outdated(name)).filter_map(|name| {
+        let stored = self.storage.names().into_iter().filter(|name| !is_outdated(name)).filter_map(|name| {
             let key = Key::parse(&name)?;
-            self.get(&key).or_else(|| Some(Shared::new(Item::read(key, storage::read(&name)?))))
+            self.get(&key).or_else(|| Some(Shared::new(Item::read(key, self.storage.read(&name)?))))
         });
         let mut items: Vec<Shared<Item>> = Vec::new();
         for item in stored.chain(pending.iter().map(|write| write.item.clone())) {
@@ -110,7 +125,7 @@ impl Library {
     }
 
     pub(crate) fn delete(self, key: &Key) {
-        self.withdraw(key).iter().for_each(|name| storage::remove(name));
+        self.withdraw(key).iter().for_each(|name| self.storage.remove(name));
         self.sync();
     }
 
@@ -121,7 +136,7 @@ impl Library {
 
     fn write(self, key: Key, entry: Entry, replaced: Option<&Key>) -> Key {
         let outdated = replaced.map(|replaced| self.withdraw(replaced)).unwrap_or_default();
-        self.insert(Shared::new(Item::new(key.clone(), entry)), outdated);
+        self.insert(Shared::new(Item::new(key.clone(), entry, self.storage.now_ms())), outdated);
         key
     }
 

@@ -5,7 +5,7 @@ use leptos::prelude::GetUntracked as _;
 use scenario::FIRST_STORY;
 use scenario::link::Link;
 
-use super::{Entry, Item, Key, Library, PendingWrite, Start, storage};
+use super::{Entry, Item, Key, Library, PendingWrite, Start};
 use crate::state::session::Choice;
 use crate::ui::shared::Shared;
 
@@ -19,9 +19,9 @@ impl Library {
         if let Some(write) = self.pending.get_untracked().into_iter().find(replaces_old_keys) {
             return Some(Start::Scenario(write.item.key.id.clone()));
         }
-        let [story, variant, document, draft] = NAMES.map(storage::read);
+        let [story, variant, document, draft] = NAMES.map(|name| self.storage.read(name));
         if document.is_none() && draft.is_none() {
-            NAMES.into_iter().for_each(storage::remove);
+            NAMES.into_iter().for_each(|name| self.storage.remove(name));
             return Some(Start::Lesson(Choice { story: story?, variant }));
         }
         let story = story.unwrap_or_default();
@@ -33,7 +33,8 @@ impl Library {
         });
         // Tabs that start together write the same key.
         let id = TextHash::of(&[&text, draft.as_deref().unwrap_or_default()]).to_string();
-        let item = Item::new(Key::first(id.clone()), Entry { story, variant, draft, ..Entry::of(text) });
+        let entry = Entry { story, variant, draft, ..Entry::of(text) };
+        let item = Item::new(Key::first(id.clone()), entry, self.storage.now_ms());
         self.insert(Shared::new(item), NAMES.map(str::to_owned).into());
         Some(Start::Scenario(id))
     }

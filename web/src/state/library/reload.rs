@@ -19,7 +19,8 @@ fn kept_lists() -> Option<Array> {
     Reflect::get(&history_state()?, &PENDING_WRITES.into()).ok()?.dyn_into().ok()
 }
 
-pub(super) fn kept_writes() -> Vec<PendingWrite> {
+/// Returns the writes that were pending before a reload.
+pub(crate) fn kept_writes() -> Vec<PendingWrite> {
     let read = |list: JsValue| {
         let list: Array = list.dyn_into().ok()?;
         let mut texts = list.iter().filter_map(|text| text.as_string());
@@ -33,7 +34,7 @@ impl Library {
     /// Copies the pending writes to the current entry, and tracks them.
     pub(crate) fn keep_for_reload(self) {
         let lists = Array::new();
-        for PendingWrite { item, outdated } in self.pending.read().iter() {
+        for PendingWrite { item, outdated } in &self.pending_writes() {
             let list = Array::of2(&item.key.name().into(), &item.json.as_str().into());
             for name in outdated {
                 list.push(&name.as_str().into());

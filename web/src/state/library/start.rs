@@ -2,7 +2,7 @@
 
 use scenario::link::Link;
 
-use super::{Entry, Item, Key, storage};
+use super::{Entry, Item, Key, Storage};
 use crate::state::session::Choice;
 
 /// `index.html` reads this key too.
@@ -16,40 +16,43 @@ pub(crate) enum Start {
 }
 
 impl Start {
-    pub(crate) fn read() -> Option<Self> {
-        let text = storage::read(START)?;
+    pub(crate) fn read(storage: &dyn Storage) -> Option<Self> {
+        let text = storage.read(START)?;
         Some(match Link::parse(&text) {
             Ok(Link { story, variant, .. }) => Self::Lesson(Choice { story: story?, variant }),
             Err(_) => Self::Scenario(text),
         })
     }
 
-    pub(crate) fn write(self) {
+    pub(crate) fn write(self, storage: &dyn Storage) {
         let text = match self {
             Self::Scenario(id) => id,
             Self::Lesson(Choice { story, variant }) => {
                 Link { story: Some(story), variant, ..Link::default() }.fragment()
             }
         };
-        storage::write(START, &text);
+        storage.write(START, &text);
     }
 
-    pub(crate) fn forget_lesson() {
-        if matches!(Self::read(), Some(Self::Lesson(_))) {
-            storage::remove(START);
+    pub(crate) fn forget_lesson(storage: &dyn Storage) {
+        if matches!(Self::read(storage), Some(Self::Lesson(_))) {
+            storage.remove(START);
         }
     }
 
     /// Makes the page start with the `good` document after a panic, and never with the `bad` one. Uses no signals.
-    pub(crate) fn recover(good: Option<String>, bad: &str) {
-        storage::remove(START);
-        let Some(good) = good.filter(|good| good != bad) else { return };
-        let mut stored = storage::names()
+    /// Returns true if the good one is stored.
+    pub(crate) fn recover(storage: &dyn Storage, good: Option<String>, bad: &str) -> bool {
+        storage.remove(START);
+        let Some(good) = good.filter(|good| good != bad) else { return false };
+        let mut stored = storage
+            .names()
             .into_iter()
-            .filter_map(|name| Some(Item::read(Key::parse(&name)?, storage::read(&name)?)));
+            .filter_map(|name| Some(Item::read(Key::parse(&name)?, storage.read(&name)?)));
         let saved = stored.find(|item| item.entry.as_ref().is_some_and(|entry| entry.text == good));
-        let item = saved.unwrap_or_else(|| Item::new(Key::new(), Entry::of(good)));
-        storage::write(&item.key.name(), &item.json);
-        Self::Scenario(item.key.id).write();
+        let item = saved.unwrap_or_else(|| Item::new(Key::new(), Entry::of(good), storage.now_ms()));
+        let is_stored = storage.write(&item.key.name(), &item.json);
+        Self::Scenario(item.key.id).write(storage);
+        is_stored
     }
 }

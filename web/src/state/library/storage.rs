@@ -1,28 +1,47 @@
-//! The browser's local storage. If it is blocked, it reads as empty, and writes fail.
+//! The storage that all tabs share.
 
+use js_sys::Date;
 use leptos::prelude::window;
-use web_sys::Storage;
 
-fn storage() -> Option<Storage> {
+/// Texts under names, without transactions. A tab can see the writes of another one late.
+pub(crate) trait Storage: Sync {
+    fn names(&self) -> Vec<String>;
+    fn read(&self, name: &str) -> Option<String>;
+    /// Returns false if the storage is full or blocked.
+    fn write(&self, name: &str, text: &str) -> bool;
+    fn remove(&self, name: &str);
+    /// Returns the time that a change gets, since the Unix epoch.
+    fn now_ms(&self) -> u64;
+}
+
+/// The browser's local storage. If it is blocked, it reads as empty, and writes fail.
+pub(crate) struct BrowserStorage;
+
+fn local() -> Option<web_sys::Storage> {
     window().local_storage().ok().flatten()
 }
 
-pub(super) fn names() -> Vec<String> {
-    let Some(storage) = storage() else { return Vec::new() };
-    js_sys::Object::keys(&storage).iter().filter_map(|name| name.as_string()).collect()
-}
+impl Storage for BrowserStorage {
+    fn names(&self) -> Vec<String> {
+        let Some(storage) = local() else { return Vec::new() };
+        js_sys::Object::keys(&storage).iter().filter_map(|name| name.as_string()).collect()
+    }
 
-pub(super) fn read(name: &str) -> Option<String> {
-    storage()?.get_item(name).ok().flatten()
-}
+    fn read(&self, name: &str) -> Option<String> {
+        local()?.get_item(name).ok().flatten()
+    }
 
-/// Returns false if the storage is full or blocked.
-pub(super) fn write(name: &str, text: &str) -> bool {
-    storage().is_some_and(|storage| storage.set_item(name, text).is_ok())
-}
+    fn write(&self, name: &str, text: &str) -> bool {
+        local().is_some_and(|storage| storage.set_item(name, text).is_ok())
+    }
 
-pub(super) fn remove(name: &str) {
-    if let Some(storage) = storage() {
-        let _ = storage.remove_item(name);
+    fn remove(&self, name: &str) {
+        if let Some(storage) = local() {
+            let _ = storage.remove_item(name);
+        }
+    }
+
+    fn now_ms(&self) -> u64 {
+        Date::now() as u64
     }
 }

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use scenario::{Run, simulate};
 use timeline::Edit;
 
-use super::{Draft, Session, ValidDocument, differs};
+use super::{Session, ValidDocument, differs};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -26,41 +26,17 @@ impl Session {
         }));
     }
 
-    /// Returns the open document after a change. If that is invalid, shows the reason.
+    /// Returns the open document after a change. If that is invalid, or a draft is open, shows the reason.
     fn changed(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> Option<ValidDocument> {
         self.let_go();
+        if !self.accepts_edit() {
+            return None;
+        }
         let open = self.document.get_untracked();
         let mut document = open.document.clone();
         self.reject(None);
         let changed = change(&mut document).map_err(Problems::from).and_then(|()| open.followed_by(document));
         changed.map_err(|problems| self.reject(Some(problems))).ok()
-    }
-
-    /// Replaces the document with `text`, as it is typed. Keeps an invalid text as a draft and
-    /// returns false. `begins` starts a new undo step.
-    pub(crate) fn edit_text(self, text: &str, begins: bool) -> bool {
-        self.let_go();
-        let open = self.document.get_untracked();
-        match Document::parse(text).and_then(|typed| open.followed_by(typed)) {
-            Ok(checked) => {
-                if begins {
-                    self.add_undo_step(&open, self.current_run());
-                }
-                // A pasted scenario can have quite another scale.
-                let has_other_duration = checked.scenario.duration != open.scenario.duration;
-                self.document.set(Shared::new(checked));
-                if has_other_duration {
-                    self.fit();
-                }
-                self.rejection.set_if_changed(None);
-                self.draft.set_if_changed(None);
-                true
-            }
-            Err(Problems(problems)) => {
-                self.draft.set(Some(Draft { text: text.to_string(), problems }));
-                false
-            }
-        }
     }
 
     /// Applies edits as one undo step.
@@ -77,8 +53,7 @@ impl Session {
         {
             changed = changed.with_result();
         }
-        self.commit_valid(Shared::new(changed));
-        true
+        self.commit_valid(Shared::new(changed))
     }
 
     /// Sets a value, and adjusts other values so that the document stays valid.
@@ -134,16 +109,14 @@ impl Session {
     /// Replaces the document as one undo step. Returns false if the new one is invalid.
     pub(crate) fn commit_document(self, new: &Document) -> bool {
         let Some(new) = self.replaced_by(new) else { return false };
-        self.commit_valid(Shared::new(new));
-        true
+        self.commit_valid(Shared::new(new))
     }
 
     /// Does the same with a changed copy of the open document, and continues its run as far as the result needs.
     pub(crate) fn commit_with_result(self, changed: &Document) -> bool {
         let Some(changed) = self.replaced_by(changed) else { return false };
         let changed = changed.continued_from(self.document.get_untracked().written_duration());
-        self.commit_valid(Shared::new(changed.with_result()));
-        true
+        self.commit_valid(Shared::new(changed.with_result()))
     }
 
     fn replaced_by(self, new: &Document) -> Option<ValidDocument> {
@@ -224,11 +197,10 @@ impl Session {
 
     /// Restores the original document, or the embedded one of a figure.
     pub(crate) fn reset(self) {
-        if self.can_reset() {
-            self.commit_valid(untrack(|| self.before_own_edits()));
+        self.rejection.set_if_changed(None);
+        if self.can_reset() && self.commit_valid(untrack(|| self.before_own_edits())) {
             self.fit();
         }
-        self.rejection.set_if_changed(None);
     }
 }
 

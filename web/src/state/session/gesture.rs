@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use scenario::Run;
 
 use super::simulate::quick_run;
-use super::{Session, ValidDocument};
+use super::{DRAFT_REJECTION, Session, ValidDocument};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -87,6 +87,11 @@ impl Gesture {
 impl Session {
     /// Passes an input to the editor.
     pub(crate) fn send(self, input: Input) {
+        // A press alone is no edit: it also selects.
+        if matches!(input, Input::Move(_)) && self.draft.read_untracked().is_some() {
+            self.send(Input::Cancel);
+            return self.rejection.set(Some(DRAFT_REJECTION.to_owned()));
+        }
         let is_busy = self.progress.read_untracked().is_some();
         let effects = {
             let mut editor = self.gesture.editor.write_value();

@@ -1,5 +1,6 @@
 //! State of the page: one document, and the values that are computed from it.
 
+mod draft;
 mod edit;
 mod focus;
 mod gesture;
@@ -10,13 +11,14 @@ mod switch;
 mod undo;
 mod variants;
 
-use document::{Path, Problem, ScenarioKey};
+use document::{Path, ScenarioKey};
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
 use scenario::link::Comparison;
 use timeline::View;
 
+pub(crate) use draft::{DRAFT_REJECTION, Draft, is_blank_text};
 pub(crate) use edit::WithFault;
 pub(crate) use editor::ValidDocument;
 pub(crate) use focus::CausalReach;
@@ -31,13 +33,6 @@ use crate::state::history::History;
 use crate::state::library::Library;
 use crate::state::scope::Scope;
 use crate::ui::shared::Shared;
-
-/// An invalid document that is being edited.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Draft {
-    pub(crate) text: String,
-    pub(crate) problems: Vec<Problem>,
-}
 
 /// State of the page. The user edits `document`; `run` is its simulation.
 #[derive(Clone, Copy)]
@@ -71,8 +66,10 @@ pub(crate) struct Session {
     pub(crate) notice: RwSignal<Option<String>>,
     /// The document after the latest drop, and the id of that fault.
     dropped: RwSignal<Option<(Shared<ValidDocument>, String)>>,
-    /// Invalid text in the document editor, with its errors.
+    /// Invalid text in the document editor, with its errors. While it exists, the document takes no other edit.
     pub(crate) draft: RwSignal<Option<Draft>>,
+    /// True if the user has typed in the document's text since it was opened or saved.
+    has_typed: StoredValue<bool>,
     pub(crate) playhead: RwSignal<SimTime>,
     /// False while the playhead rests at the decisive event, and nothing has asked for it.
     pub(crate) shows_playhead: RwSignal<bool>,

@@ -9,7 +9,7 @@ use timeline::View;
 
 use super::{CausalReach, Draft, Focus, Gesture, Session, Simulator, ValidDocument};
 use crate::state::history::History;
-use crate::state::library::Library;
+use crate::state::library::{BrowserStorage, Library};
 use crate::state::scope::Scope;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
@@ -107,12 +107,12 @@ impl OpenRequest {
 impl Session {
     /// Creates the session of a figure, which saves nothing. Its history starts at the embedded document.
     pub(crate) fn of(opened: OpenRequest) -> Self {
-        let session = Self::with(opened, History::new());
+        let session = Self::with(opened, History::new(), Library::new(&BrowserStorage, Vec::new()));
         session.embedded.set(Some(session.document.get_untracked()));
         session
     }
 
-    pub(super) fn with(opened: OpenRequest, history: History) -> Self {
+    pub(super) fn with(opened: OpenRequest, history: History, library: Library) -> Self {
         let document = RwSignal::new(opened.document);
         let gesture = Gesture::new();
         let (simulator, run) = Simulator::start(document, gesture.is_dragging());
@@ -138,7 +138,7 @@ impl Session {
             original: RwSignal::new(opened.original),
             embedded: RwSignal::new(None),
             history: StoredValue::new_local(history),
-            library: Library::default(),
+            library,
             baselines: RwSignal::default(),
             history_version: RwSignal::new(0),
             rejection: RwSignal::new(None),
@@ -147,6 +147,7 @@ impl Session {
             notice: RwSignal::new(None),
             dropped: RwSignal::new(None),
             draft: RwSignal::new(None),
+            has_typed: StoredValue::new(false),
             playhead,
             view: RwSignal::new(opened.view),
             shows_all: RwSignal::new(opened.shows_all.unwrap_or_default()),
@@ -187,6 +188,7 @@ impl Session {
         self.rejection.set(None);
         self.link_problem.set_if_changed(None);
         self.draft.set(draft);
+        self.has_typed.set_value(false);
         self.select_fault(opened.fault);
         self.scope.reset();
         self.openings.update(|openings| *openings += 1);

@@ -4,10 +4,11 @@
 use document::Value;
 use leptos::prelude::*;
 
-use super::{Session, ValidDocument};
+use super::{DRAFT_REJECTION, Session, ValidDocument};
 use crate::state::library::{Entry, Key};
 use crate::state::run_log::has_crashed;
 use crate::ui::shared::Shared;
+use crate::ui::signal::effect;
 
 const HISTORY_NOTICE: &str = "Your earlier changes are under History, in the menu.";
 const CONFLICT_NOTICE: &str = "Another tab changed this scenario too. Both versions are in your scenarios.";
@@ -92,8 +93,19 @@ impl Session {
         }
     }
 
+    /// Saves each change at once, and a gesture at its end.
+    pub(crate) fn save_each_change(self) {
+        effect(move || {
+            self.document.track();
+            self.draft.track();
+            if !self.is_held() {
+                untrack(|| self.save());
+            }
+        });
+    }
+
     /// Saves the document if it has changed.
-    pub(crate) fn save(self) {
+    pub(super) fn save(self) {
         if has_crashed() {
             return;
         }
@@ -140,6 +152,7 @@ impl Session {
 
     fn write(self, target: &Target) -> Key {
         let (library, entry) = (self.library, self.entry());
+        self.has_typed.set_value(false);
         match target {
             Target::New => library.add(entry, None),
             Target::Story(earlier) => {
@@ -205,6 +218,9 @@ impl Session {
 
     /// Changes the title of a scenario of the library, and returns its new key.
     pub(crate) fn rename(self, key: &Key, entry: &Entry, title: &str) -> Result<Key, String> {
+        if entry.draft.is_some() {
+            return Err(DRAFT_REJECTION.to_owned());
+        }
         let renamed = self.library.update(key, entry.with_title(title)?);
         if untrack(|| self.key()).as_ref() == Some(key) {
             self.commit_change(&|document| document.set_value("title", Value::String(title.to_owned())));

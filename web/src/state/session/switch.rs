@@ -1,16 +1,20 @@
 //! Moves between documents. Saves the one that is left, and finds the history of the next one in the library.
 
-use document::{Document, Problems};
+use document::{Document, Problem};
 use leptos::prelude::*;
 use scenario::PAGE_CHAPTERS;
 use scenario::link::Link;
 
-use super::open::checked;
+use super::draft::blank;
 use super::save::Target;
 use super::{Choice, Draft, OpenRequest, Session};
 use crate::state::history::History;
 use crate::state::library::{Entry, Key, Library, Start};
+use crate::state::run_log::has_crashed;
 use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
+
+const FOLLOW_NOTICE: &str = "Updated with the changes from another tab.";
 
 /// Contents of an entry of the browser's history.
 #[derive(Clone)]
@@ -42,10 +46,7 @@ impl Opening {
             None => OpenRequest::story(&entry.choice()),
         };
         let request = OpenRequest { document: Shared::clone(&own.document), ..original.unwrap_or(own) };
-        let draft = entry.draft.map(|text| {
-            let problems = checked(&text).err().map(|Problems(problems)| problems).unwrap_or_default();
-            Draft { text, problems }
-        });
+        let draft = entry.draft.map(Draft::of);
         let target = Target::Entry(key);
         let Some(mut history) = entry.history.as_deref().and_then(History::from_json) else {
             return Ok(Self { draft, ..Self::new(request, None, target) });
@@ -90,11 +91,12 @@ impl Session {
     /// Opens the scenario with this id or the requested link; without them, the scenario that was open last or the
     /// first story. Fails only if the first story is invalid, which tests of the stories rule out.
     pub(crate) fn resume(
+        library: Library,
         requested: Option<Result<Link, String>>,
         id: Option<String>,
     ) -> Result<Self, String> {
-        let library = Library::open();
-        let start = library.take_over().or_else(Start::read);
+        library.sync();
+        let start = library.take_over().or_else(|| Start::read(library.storage));
         let requested = requested.map(|link| OpenRequest::of(&link?)).transpose();
         let link_problem = requested.as_ref().err().cloned();
         let opening = match requested {
@@ -108,10 +110,11 @@ impl Session {
             Some(opening) => opening,
             None => Opening::of_request(library, OpenRequest::story(&first)?, None),
         };
-        let session = Self { library, ..Self::with(request, history) };
+        let session = Self::with(request, history, library);
         session.link_problem.set(link_problem);
         session.draft.set(draft);
         session.baselines.set(vec![session.baseline(target)]);
+        session.apply_valid_draft();
         Ok(session)
     }
 
@@ -136,13 +139,41 @@ impl Session {
         }
     }
 
-    /// Opens a document as a new scenario of the user. Returns false if it is invalid.
+    /// Opens a text as a new scenario of the user. An invalid one becomes its draft; then the result is false.
     pub(crate) fn open_new(self, text: &str) -> bool {
-        let Ok(request) = OpenRequest::text(text, &Choice::default()) else { return false };
-        self.let_go_and_save();
-        self.enter(Opening::new(request, None, Target::New));
-        self.keep();
+        let Ok(request) = OpenRequest::text(text, &Choice::default()) else {
+            self.open_draft(Draft::of(text.to_owned()));
+            return false;
+        };
+        self.add(Opening::new(request, None, Target::New));
         true
+    }
+
+    /// Does the same with the bytes of a file. If its encoding is invalid, the draft has the readable parts.
+    pub(crate) fn open_file(self, bytes: &[u8]) {
+        let unreadable = |problem: Problem| Draft {
+            text: String::from_utf8_lossy(bytes).into_owned(),
+            problems: vec![problem],
+        };
+        match document::decode(bytes) {
+            Ok(text) => _ = self.open_new(&text),
+            Err(problem) => self.open_draft(unreadable(problem)),
+        }
+    }
+
+    fn open_draft(self, draft: Draft) {
+        match OpenRequest::text(&blank(&draft.title()), &Choice::default()) {
+            Ok(request) => {
+                self.add(Opening { draft: Some(draft), ..Opening::new(request, None, Target::New) })
+            }
+            Err(problem) => self.rejection.set(Some(problem)),
+        }
+    }
+
+    fn add(self, opening: Opening) {
+        self.let_go_and_save();
+        self.enter(opening);
+        self.keep();
     }
 
     /// Opens a scenario of the library.
@@ -176,6 +207,42 @@ impl Session {
             self.point_to_history();
         }
         self.baselines.set(vec![self.baseline(target)]);
+        self.apply_valid_draft();
+    }
+
+    /// Reads what other tabs have stored. If `may_follow`, shows their version of the open scenario. Otherwise, the next
+    /// edit here becomes a scenario of its own.
+    pub(crate) fn catch_up(self, may_follow: bool) {
+        if has_crashed() {
+            return;
+        }
+        let is_held = untrack(|| self.is_held());
+        if is_held {
+            self.library.sync();
+        } else {
+            self.save();
+        }
+        self.library.changed_elsewhere.notify();
+        // The document of the playground belongs to the goal of its tab.
+        if may_follow && !is_held && self.choice.read_untracked().story != explore::PLAYGROUND {
+            self.follow();
+        }
+    }
+
+    /// Shows the version that has replaced the open one. Its history has the open one, and the view stays.
+    fn follow(self) {
+        let Some(open) = untrack(|| self.key()).filter(|open| self.library.get(open).is_none()) else {
+            return;
+        };
+        let Some((key, entry)) = self.library.find(&|key, _| key.id == open.id) else { return };
+        let Ok(Opening { request, history, draft, target }) = Opening::of_entry(key, entry) else { return };
+        self.with_history(|now| *now = history);
+        self.original.set(request.original);
+        self.show_typed(request.document);
+        self.draft.set_if_changed(draft);
+        self.before_edit.set_if_changed(None);
+        self.baselines.set(vec![self.baseline(target)]);
+        self.notice.set(Some(FOLLOW_NOTICE.to_owned()));
     }
 
     pub(crate) fn bookmark(self) -> Bookmark {

@@ -5,17 +5,21 @@ use leptos::prelude::*;
 use scenario::Run;
 
 use super::open::checked;
-use super::{Session, ValidDocument};
+use super::{Draft, Session, ValidDocument};
 use crate::state::history::{History, HistoryRow, RevisionSummary};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 impl Session {
-    /// Makes a revision the open document, as one undo step.
-    pub(crate) fn commit_valid(self, new: Shared<ValidDocument>) {
+    /// Makes a revision the open document, as one undo step. Returns false while a draft is open.
+    pub(crate) fn commit_valid(self, new: Shared<ValidDocument>) -> bool {
         self.let_go();
+        if !self.accepts_edit() {
+            return false;
+        }
         self.add_undo_step(&self.document.get_untracked(), self.current_run());
         self.document.set(new);
+        true
     }
 
     /// Adds a step whose undo leads to this document. `run` is its run, unless that is still being simulated.
@@ -66,10 +70,53 @@ impl Session {
 
     /// Opens another revision.
     pub(crate) fn open_revision(self, nth: usize) {
+        self.move_in_history(&|history| history.check_out(nth));
+    }
+
+    /// Takes back the draft, or else the latest edit.
+    pub(crate) fn undo(self) {
         self.let_go();
-        let (text, summary) = (self.text(), self.summary());
-        self.history.write_value().set_written_duration(self.document.read_untracked().written_duration());
-        let Some(found) = self.with_history(|history| history.check_out(nth, &text, summary)) else { return };
+        if untrack(|| self.can_undo()) {
+            self.move_in_history(&|history| history.previous().is_some_and(|to| history.check_out(to)));
+        }
+    }
+
+    pub(crate) fn redo(self) {
+        self.let_go();
+        if untrack(|| self.can_redo()) {
+            self.move_in_history(&|history| history.next_open().is_some_and(|to| history.check_out(to)));
+        }
+    }
+
+    /// Returns from the draft to the last valid text, as one undo step.
+    pub(crate) fn revert_draft(self) {
+        if untrack(|| self.draft.read().is_some() && !self.is_blank()) {
+            let text = self.text();
+            let (summary, open) = (self.summary(), self.document.get_untracked());
+            self.move_in_history(&|history| {
+                history.append();
+                history.set_written_duration(open.written_duration());
+                history.save_current(&text, summary.clone());
+                true
+            });
+        }
+    }
+
+    /// Saves the open revision, with the draft as its child. From there, `step` opens another one, or returns false.
+    fn move_in_history(self, step: &dyn Fn(&mut History) -> bool) {
+        self.let_go();
+        let (text, summary, draft) = (self.text(), self.summary(), self.draft.get_untracked());
+        let open = self.document.get_untracked();
+        let found = self.with_history(|history| {
+            history.set_written_duration(open.written_duration());
+            history.save_current(&text, summary);
+            draft.iter().for_each(|draft| history.open_draft(&draft.text));
+            let has_moved = step(history);
+            // The page shows a draft together with the valid revision from which it was made.
+            let draft = history.close_draft();
+            has_moved.then(|| (history.open_text(), draft))
+        });
+        let Some((found, draft)) = found else { return };
         match checked(&found) {
             Ok(mut checked) => {
                 if let Some(written) = self.history.read_value().written_duration() {
@@ -78,33 +125,26 @@ impl Session {
                 self.before_edit.set(self.current_run());
                 self.fit_to_revision(&checked);
                 self.document.set(Shared::new(checked));
+                self.draft.set_if_changed(draft.map(Draft::of));
                 self.rejection.set_if_changed(None);
+                self.apply_valid_draft();
             }
             // Unreachable in practice: only valid documents are saved.
             Err(problems) => self.rejection.set(Some(problems.to_string())),
         }
     }
 
-    pub(crate) fn undo(self) {
-        self.let_go();
-        if let Some(previous) = self.history.with_value(|history| history.previous()) {
-            self.open_revision(previous);
-        }
-    }
-
-    pub(crate) fn redo(self) {
-        self.let_go();
-        if let Some(next_open) = self.history.with_value(|history| history.next_open()) {
-            self.open_revision(next_open);
-        }
-    }
-
     pub(crate) fn can_undo(self) -> bool {
+        if self.draft.read().is_some() {
+            return !self.is_blank();
+        }
         self.gesture.has_changed_page() || self.read_history(|history| history.previous().is_some())
     }
 
     pub(crate) fn can_redo(self) -> bool {
-        !self.gesture.has_changed_page() && self.read_history(|history| history.next_open().is_some())
+        let draft = self.draft.read();
+        let draft = draft.as_ref().map(|draft| draft.text.as_str());
+        !self.gesture.has_changed_page() && self.read_history(|history| history.can_redo(draft))
     }
 }
 

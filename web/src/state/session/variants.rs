@@ -36,6 +36,7 @@ impl Session {
     pub(super) fn has_only_moves(self) -> bool {
         self.chapter().is_some()
             && self.draft.read().is_none()
+            && !self.has_typed.get_value()
             && self.shown_variant(&self.variants()).is_some()
     }
 

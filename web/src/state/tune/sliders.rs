@@ -129,6 +129,9 @@ impl Sliders {
 
     /// Moves one slider.
     pub(crate) fn set(self, nth: usize, value: u64) {
+        if !self.tuner.session.accepts_edit() {
+            return;
+        }
         let mut all: Vec<Slider> = untrack(|| (0..self.count()).filter_map(|nth| self.get(nth)).collect());
         let Some(moved) = all.get_mut(nth) else { return };
         moved.value = value;
