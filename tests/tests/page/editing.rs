@@ -25,7 +25,7 @@ fn billing() -> Document {
 }
 
 /// Replaces the editor's text and sends an input event, as typing does.
-async fn type_document(page: &Page, text: &str) {
+pub(crate) async fn type_document(page: &Page, text: &str) {
     let script = "const area = document.querySelector(arguments[0]);
         area.focus();
         area.value = arguments[1];

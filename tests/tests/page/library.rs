@@ -6,12 +6,13 @@ use fencepost_tests::case;
 
 use crate::accessibility::findings;
 use crate::driver::{BILLING, on_link, on_page, workspace};
+use crate::editing::type_document;
 use crate::exports::Downloads;
 use crate::input::PAUSE;
 use crate::page::Page;
 
 const DESCRIPTION: &str = "#why [aria-label='Description']";
-const TITLE: &str = "#why [aria-label='Title']";
+pub(crate) const TITLE: &str = "#why [aria-label='Title']";
 const UNFENCED: [(&str, &str); 1] = [("store.billing.kind", "unfenced")];
 
 impl Page {
@@ -65,7 +66,7 @@ impl Page {
 }
 
 /// Replaces the text of a field, and stays in it.
-async fn type_in(page: &Page, css: &str, text: &str) {
+pub(crate) async fn type_in(page: &Page, css: &str, text: &str) {
     page.keys(css, &format!("{}a", Key::Control)).await;
     page.keys(css, text).await;
 }
@@ -84,7 +85,7 @@ async fn asks_before_leaving(page: &Page) -> bool {
     page.run("return !dispatchEvent(new Event('beforeunload', { cancelable: true }))", vec![]).await == true
 }
 
-async fn has_status(page: &Page, status: &str) {
+pub(crate) async fn has_status(page: &Page, status: &str) {
     page.wait_for("the status", &status.to_owned(), async || page.text("#saved").await).await;
 }
 
@@ -143,6 +144,54 @@ fn scenarios_are_managed_in_their_list_and_an_unreadable_one_harms_no_other() {
         page.in_list("Bad", "open").await;
         page.element("#refusal .refusal:not([hidden])").await;
         page.has_title("[1] <b>").await;
+    });
+}
+
+#[test]
+fn a_draft_takes_no_other_edit_and_an_invalid_file_is_a_new_scenario() {
+    const TEXT: &str = "#document";
+    on_page("library-draft", async |page| {
+        let has_text = async |text: &str| {
+            page.wait_for("the text", &text.to_owned(), async || page.value(TEXT).await).await;
+        };
+        let valid = case("billing", None).document.to_toml();
+        let draft = valid.replace("\nduration", "\nduraton");
+        page.open_tab("words").await;
+        type_document(&page, &draft).await;
+        has_status(&page, "Document has errors; kept as a draft").await;
+        page.click("#fence-switch").await;
+        page.click("#show-errors").await;
+        page.keys(PAUSE, &Key::Right).await;
+        page.click("#show-errors").await;
+        page.click("#document-problems .chip").await;
+        has_text(&valid).await;
+        page.click("#undo").await;
+        has_text(&draft).await;
+
+        let corrected = case("redis", None).document;
+        let file = workspace().join("target/e2e/typo.toml");
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+        std::fs::write(&file, format!("{}~", corrected.text())).unwrap();
+        page.keys("#open-file", file.to_str().unwrap()).await;
+        page.element(".page.blank").await;
+        type_document(&page, corrected.text()).await;
+        page.shows_run("the file", &scenario::simulate(&corrected.scenario().unwrap())).await;
+        page.cannot_undo().await;
+        let titles = [case("billing", None).document, corrected].map(|each| each.get("title").unwrap());
+        page.stores("title", &[&titles[0], &titles[1]]).await;
+
+        // The second click of a double click finds no other row.
+        page.click("#story").await;
+        let delete = "[data-scenario] [data-do='delete']";
+        page.element(delete).await;
+        let twice = "const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
+            const click = () => document.elementFromPoint(x + width / 2, y + height / 2).click();
+            click();
+            return new Promise(requestAnimationFrame).then(click)";
+        page.run(twice, vec![delete.into()]).await;
+        page.stores("title", &[&titles[0]]).await;
+        page.click("[data-scenario] [data-do='open']").await;
+        has_text(&draft).await;
     });
 }
 

@@ -7,6 +7,7 @@ use kernel::{Rng, Stream};
 
 use crate::driver::{BILLING, on_link};
 use crate::input::PAUSE;
+use crate::library::{TITLE, has_status, type_in};
 use crate::page::{Page, SENTENCE};
 
 /// Opens the page in a new tab, and returns the tab that was open.
@@ -30,26 +31,54 @@ fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
         let first = open_tab(&page, "").await;
         page.set_title("Second").await;
         let second = switch(&page, first).await;
+        page.has_title("Second").await;
+        page.click("#undo").await;
+        page.has_title("Mine").await;
+        page.stores("title", &["Mine"]).await;
+
+        // A tab with typed text does not follow.
+        type_in(&page, TITLE, "First").await;
+        let first = switch(&page, second).await;
+        page.has_title("Mine").await;
+        page.set_title("Second").await;
+        let second = switch(&page, first).await;
+        has_status(&page, "not saved yet").await;
         page.stores("title", &["Second"]).await;
-        page.set_title("First").await;
+        page.keys(TITLE, &Key::Enter).await;
         page.stores("title", &["First", "Second"]).await;
-        switch(&page, second).await;
+        let first = switch(&page, second).await;
         page.client.refresh().await.unwrap();
         page.has_title("Second").await;
 
-        // A tab with an older version saves nothing when it is left.
-        let second = open_tab(&page, "").await;
-        page.set_title("Third").await;
-        let third = switch(&page, second).await;
         page.open(BILLING).await;
-        page.stores("title", &["First", "Third"]).await;
-
         page.keys(PAUSE, &Key::Right).await;
-        switch(&page, third).await;
+        switch(&page, first).await;
         page.stores("fault.a-pause.at", &["4.1s"]).await;
         page.choose_story("billing").await;
         page.keys(PAUSE, &Key::Left).await;
         page.stores("fault.a-pause.at", &["3.9s", "4.1s"]).await;
+    });
+}
+
+#[test]
+fn progress_of_both_tabs_is_stored_and_a_failure_to_store_it_is_reported() {
+    const ANSWERS: &str = "return localStorage['fencepost-lessons'].split('\\n').slice(1).map(line => line.trim()).sort()";
+    on_link("tabs-progress", "#v=1&story=redis&tab=lesson", async |page| {
+        let first = open_tab(&page, "#v=1&story=kleppmann-gc-pause&tab=lesson").await;
+        page.click("#lesson-on").await;
+        switch(&page, first).await;
+        page.click("#lesson-on").await;
+        let both = ["kleppmann-gc-pause 1", "redis 1"].map(str::to_owned).to_vec();
+        page.wait_for("the progress", &both, async || page.strings(ANSWERS, vec![]).await).await;
+
+        // As a tab with an earlier release does it.
+        let overwrite = "localStorage['fencepost-lessons'] = ''; dispatchEvent(new Event('storage'))";
+        page.run(overwrite, vec![]).await;
+        page.wait_for("the restored progress", &both, async || page.strings(ANSWERS, vec![]).await).await;
+
+        page.run("Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError') }", vec![]).await;
+        page.click("#lesson-back").await;
+        page.element("#unsaved").await;
     });
 }
 

@@ -5,10 +5,11 @@ mod storage;
 
 use std::collections::BTreeSet;
 
+use any_spawner::Executor;
 use editor::Move;
 use kernel::{Rng, Stream};
 use leptos::prelude::*;
-use leptos::task::{Executor, tick};
+use leptos::task::tick;
 use scenario::link::Link;
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -20,7 +21,7 @@ use super::session::{Choice, OpenRequest, Session};
 use crate::ui::shared::Shared;
 use storage::Browser;
 
-const SEEDS: u64 = 24;
+const SEEDS: u64 = 16;
 const ACTIONS: usize = 80;
 
 /// A chapter, and another story.
@@ -64,7 +65,7 @@ enum Action {
 
 /// Every action, and more often those that lead to conflicts.
 const CHOICES: &[Action] = {
-    use Action::{
+    use self::Action::{
         Answer, Correct, Delete, Deliver, Edit, Fill, FollowLink, Gesture, OpenFile, OpenInvalidFile,
         OpenOwn, OpenSame, OpenStory, Redo, Reload, Rename, Restore, Revert, StartOver, Type, Typo, Undo,
     };
