@@ -184,7 +184,8 @@ fn a_draft_takes_no_other_edit_and_an_invalid_file_is_a_new_scenario() {
         page.click("#story").await;
         let delete = "[data-scenario] [data-do='delete']";
         page.element(delete).await;
-        let twice = "const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
+        let twice =
+            "const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
             const click = () => document.elementFromPoint(x + width / 2, y + height / 2).click();
             click();
             return new Promise(requestAnimationFrame).then(click)";

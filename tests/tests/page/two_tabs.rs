@@ -62,13 +62,14 @@ fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
 
 #[test]
 fn progress_of_both_tabs_is_stored_and_a_failure_to_store_it_is_reported() {
-    const ANSWERS: &str = "return localStorage['fencepost-lessons'].split('\\n').slice(1).map(line => line.trim()).sort()";
-    on_link("tabs-progress", "#v=1&story=redis&tab=lesson", async |page| {
+    const ANSWERS: &str =
+        "return localStorage['fencepost-lessons'].split('\\n').slice(1).map(line => line.trim()).sort()";
+    on_link("tabs-progress", "#v=1&story=billing&tab=lesson", async |page| {
         let first = open_tab(&page, "#v=1&story=kleppmann-gc-pause&tab=lesson").await;
         page.click("#lesson-on").await;
         switch(&page, first).await;
         page.click("#lesson-on").await;
-        let both = ["kleppmann-gc-pause 1", "redis 1"].map(str::to_owned).to_vec();
+        let both = ["billing 1", "kleppmann-gc-pause 1"].map(str::to_owned).to_vec();
         page.wait_for("the progress", &both, async || page.strings(ANSWERS, vec![]).await).await;
 
         // As a tab with an earlier release does it.
@@ -76,7 +77,11 @@ fn progress_of_both_tabs_is_stored_and_a_failure_to_store_it_is_reported() {
         page.run(overwrite, vec![]).await;
         page.wait_for("the restored progress", &both, async || page.strings(ANSWERS, vec![]).await).await;
 
-        page.run("Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError') }", vec![]).await;
+        page.run(
+            "Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError') }",
+            vec![],
+        )
+        .await;
         page.click("#lesson-back").await;
         page.element("#unsaved").await;
     });
