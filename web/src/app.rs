@@ -90,7 +90,8 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let source = TimelineSource::of(session, compare.differs(|divergence| &divergence.one), height);
     let timeline = TimelineContext::new(source, session, zoom);
     let outcomes = Outcomes::new(session, zoom, timeline.timing_path());
-    let lesson = Lesson::new(session, playback, tabs);
+    let selection = Selection::new(session);
+    let lesson = Lesson::new(session, playback, tabs, selection);
     lesson.guide(zoom);
     playback.follow_decisive_event(lesson.is_open, zoom);
     provide_context(session);
@@ -107,7 +108,6 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let is_search_wanted =
         Memo::new(move |_| !chapters.is_guiding.get() && !playground.is_open.get() && !is_search_off());
     provide_context(Conclusion::on_demand(session, is_search_wanted));
-    let selection = Selection::new(session);
     provide_context(selection);
     provide_context(FixFinder::new(session, selection));
     provide_context(Locks::new(session));

@@ -39,6 +39,13 @@ pub(super) fn WhichLock() -> impl IntoView {
             untrack(|| handle.close());
         }
     });
+    // The run of a lock covers the side panel.
+    let show_side_panel = move |(): &(), _: Option<&()>, _: Option<()>| {
+        if selection.place().is_some_and(|place| place.table == TableKind::Locks) {
+            selection.clear();
+        }
+    };
+    Effect::watch(move || tabs.requested.track(), show_side_panel, false);
     Effect::watch(
         move || handle.is_shown.get(),
         move |is_shown, _, _| tabs.shows_locks.set_if_changed(*is_shown),

@@ -108,11 +108,14 @@ impl Trail {
         [first].into_iter().chain(self.further.get_untracked().into_iter().map(stop)).collect()
     }
 
-    /// Moves to other stops of the same scenario, which stays as it is. Returns false if they are those of another one.
+    /// Moves to other stops of the same scenario, which stays as it is. Returns false if it has to be opened.
     pub(crate) fn move_to(self, wanted: &[Stop]) -> bool {
         let now = self.stops();
         let common = common(&now, wanted);
-        if common == 0 || now.len().max(wanted.len()) == 1 {
+        // A draft in the run of a tolerance would refuse the way back.
+        let has_draft =
+            self.session.draft.read_untracked().is_some() && untrack(|| self.tuner.shown_figure()).is_some();
+        if common == 0 || has_draft || now.len().max(wanted.len()) == 1 {
             return false;
         }
         for left in now[common..].iter().rev() {

@@ -10,6 +10,7 @@ use leptos::prelude::*;
 use crate::panels::chapters::Places;
 use crate::panels::new_scenario::NewDialog;
 use crate::state::catalog::{StoryInfo, books};
+use crate::state::cell::Selection;
 use crate::state::lesson::Lesson;
 use crate::state::session::Session;
 use crate::ui::dialog::{Dialog, DialogHandle};
@@ -24,6 +25,7 @@ use products::{Products, products};
 #[derive(Clone, Copy)]
 struct GalleryContext {
     session: Session,
+    selection: Selection,
     lesson: Lesson,
     dialog: DialogHandle,
     previews: Previews,
@@ -35,6 +37,7 @@ impl GalleryContext {
     /// Closes the gallery, and opens something else.
     fn leave(self, open: impl FnOnce()) {
         self.dialog.close();
+        self.selection.clear();
         open();
     }
 
@@ -67,6 +70,7 @@ pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
     let (session, lesson, dialog) = (Session::from_context(), Lesson::from_context(), DialogHandle::new());
     let ctx = GalleryContext {
         session,
+        selection: Selection::from_context(),
         lesson,
         dialog,
         previews: Previews::new(dialog),

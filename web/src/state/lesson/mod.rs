@@ -17,6 +17,7 @@ use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::{LESSONS, Run};
 
+use crate::state::cell::Selection;
 use crate::state::playback::Playback;
 use crate::state::session::{Choice, Session};
 use crate::state::tab::{OpenTab, Tab};
@@ -34,6 +35,7 @@ pub(crate) struct Lesson {
     session: Session,
     playback: Playback,
     tabs: OpenTab,
+    selection: Selection,
     saved_progress: RwSignal<SavedProgress>,
     story: Memo<String>,
     steps: Memo<Shared<Vec<LessonStep>>>,
@@ -45,7 +47,7 @@ pub(crate) struct Lesson {
 }
 
 impl Lesson {
-    pub(crate) fn new(session: Session, playback: Playback, tabs: OpenTab) -> Self {
+    pub(crate) fn new(session: Session, playback: Playback, tabs: OpenTab, selection: Selection) -> Self {
         let saved_progress = stored::progress(session);
         let story = Memo::new(move |_| session.choice.with(|choice| choice.story.clone()));
         let steps = Memo::new(move |_| Shared::new(story.with(|story| steps(story))));
@@ -75,6 +77,7 @@ impl Lesson {
             session,
             playback,
             tabs,
+            selection,
             saved_progress,
             story,
             steps,
@@ -279,6 +282,7 @@ impl Lesson {
 
     /// Shows the step's instant and fault.
     fn point_to(self, step: LessonStep) {
+        self.selection.clear();
         self.playback.stop();
         self.session.hidden_after.set(None);
         if let Some(at) = self.session.run.with_untracked(|run| step_end(run, &step)) {
