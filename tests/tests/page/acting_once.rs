@@ -8,9 +8,12 @@ use crate::driver::{journey, on_link};
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
 
+async fn faults(page: &Page) -> String {
+    page.attrs("[data-fault]", "data-fault").await.join(" ")
+}
+
 async fn has_faults(page: &Page, ids: &str) {
-    let faults = async || page.attrs("[data-fault]", "data-fault").await.join(" ");
-    page.wait_for("the faults", &ids.to_owned(), faults).await;
+    page.wait_for("the faults", &ids.to_owned(), async || faults(page).await).await;
 }
 
 #[test]
@@ -46,20 +49,22 @@ journey! {
 }
 
 async fn keys_act_on_the_copy_of_a_fault(page: &Page) {
+    let all = faults(page).await;
     page.keys(PAUSE, &format!("d{}", Key::Right)).await;
-    page.element("[data-fault]:nth-child(2)[aria-valuenow='10100']:focus").await;
+    page.element("[data-fault='a-pause-2'][aria-valuenow='10100']:focus").await;
     assert_eq!(page.attr(PAUSE, "aria-valuenow").await, "4000");
     page.press_key(Key::Delete).await;
-    has_faults(page, "a-pause").await;
+    has_faults(page, &all).await;
 }
 
 async fn caps_lock_changes_no_shortcut(page: &Page) {
     // WebDriver has no Caps Lock.
     let press = "dispatchEvent(new KeyboardEvent('keydown', { key: arguments[0], ctrlKey: true, shiftKey: arguments[1] }))";
-    page.keys(PAUSE, &Key::Delete.to_string()).await;
+    page.enter("#v=1&story=double-charge").await;
+    page.keys("[data-fault='pause']", &Key::Delete.to_string()).await;
     has_faults(page, "").await;
     for (key, has_shift, faults) in
-        [("Z", false, "a-pause"), ("z", true, ""), ("Z", false, "a-pause"), ("Y", false, "")]
+        [("Z", false, "pause"), ("z", true, ""), ("Z", false, "pause"), ("Y", false, "")]
     {
         page.run(press, vec![key.into(), has_shift.into()]).await;
         has_faults(page, faults).await;

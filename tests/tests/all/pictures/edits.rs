@@ -33,13 +33,13 @@ fn last_fault(revision: &ValidDocument) -> &Fault {
 
 #[test]
 fn a_key_moves_the_end_of_each_kind_of_fault_by_its_step_or_not_at_all() {
-    let stories = ["double-charge", "lost-token", "raft-log", "postgres-row"].map(open);
     for kind in FaultKind::ALL {
-        let on_any_process = |story: &ValidDocument| {
+        let on_any_process = |story: ValidDocument| {
             let members = simulate(&story.scenario).topology.members.clone();
-            members.iter().find_map(|member| with_fault(story, PickedFault::Kind(kind), &member.name))
+            members.iter().find_map(|member| with_fault(&story, PickedFault::Kind(kind), &member.name))
         };
-        let added = stories.iter().find_map(on_any_process).unwrap_or_else(|| panic!("no {kind:?}"));
+        let mut stories = scenario::stories().iter().map(|story| open(story.name));
+        let added = stories.find_map(on_any_process).unwrap_or_else(|| panic!("no {kind:?}"));
         let (fault, run) = (last_fault(&added), simulate(&added.scenario));
         let length_after = |micros| {
             let edits = moved_end(&run, fault.id(), micros).ok()?;
@@ -59,8 +59,8 @@ fn a_key_moves_the_end_of_each_kind_of_fault_by_its_step_or_not_at_all() {
 
 #[test]
 fn a_fault_that_outlasts_the_run_does_not_get_shorter_by_the_key_that_extends_it() {
-    let long = edited(&open("billing"), &[("fault.a-pause.for".to_owned(), "100s".to_owned())]);
-    let edits = moved_end(&simulate(&long.scenario), "a-pause", 1_000_000).unwrap();
+    let long = edited(&open("double-charge"), &[("fault.pause.for".to_owned(), "100s".to_owned())]);
+    let edits = moved_end(&simulate(&long.scenario), "pause", 1_000_000).unwrap();
     assert_eq!(last_fault(&edited(&long, &edits)).span().unwrap().0, Span::from_secs(101));
 }
 
