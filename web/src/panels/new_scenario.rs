@@ -476,7 +476,7 @@ mod tests {
     fn the_search_never_stands_over_another_lock() {
         let mut form = Form::new();
         let first = form.shown().lock;
-        form.search = "Oban, or nothing that is known".to_owned();
+        form.search = "qwertzuiop".to_owned();
         assert_eq!((&form.shown().lock.name, form.shown().workload), (&first.name, Workload::ScheduledJob));
         form.search = "Oban".to_owned();
         form.answer(&|system| system.workers = 3);
