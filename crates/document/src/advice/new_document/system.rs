@@ -129,10 +129,6 @@ impl System {
     /// Changes the lock, and resets the answers that do not fit the new one.
     pub fn choose_lock(&mut self, lock: &'static LockChoice) {
         let usual = Self::new(self.workload);
-        // A lease that was typed for one product says nothing about another.
-        if self.lock.name != lock.name {
-            self.lease = usual.lease;
-        }
         self.lock = lock;
         self.workers = self.worker_count();
         if !self.can_have_store(self.store) {
