@@ -52,7 +52,9 @@ pub use self::document::Document;
 pub use self::edit::changes::{Change, ValueChange};
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
+pub use self::syntax::comments::without_comments;
 pub use self::syntax::decode::decode;
+pub use self::syntax::recognize::is_scenario_file;
 pub use self::syntax::value::{Table, Value};
 pub use self::text::fault_text;
 pub use self::text::help;

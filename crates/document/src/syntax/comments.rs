@@ -1,4 +1,5 @@
-//! Keeps the comments inside a value that is written again, such as those between the steps of a program.
+//! Finds the comments of a text. Removes them, or keeps those inside a value that is written again, such as those between
+//! the steps of a program.
 
 use std::ops::Range;
 
@@ -14,6 +15,28 @@ use crate::syntax::write::inline;
 pub(crate) fn comments(text: &str) -> Vec<Range<usize>> {
     let tokens = Source::new(text).lex().filter(|token| token.kind() == TokenKind::Comment);
     tokens.map(|token| token.span().start()..token.span().end()).collect()
+}
+
+/// Returns the text of a document without its comments, and without the lines that have nothing else. The text need not be
+/// valid.
+pub fn without_comments(text: &str) -> String {
+    let (mut out, mut from) = (String::with_capacity(text.len()), 0);
+    for comment in comments(text) {
+        out.push_str(text[from..comment.start].trim_end_matches([' ', '\t']));
+        from = comment.end;
+        if out.is_empty() || out.ends_with('\n') {
+            // Below an empty line, the empty lines after the comment would widen the gap.
+            let is_in_gap = out.is_empty() || out.ends_with("\n\n") || out.ends_with("\n\r\n");
+            let rest = &text[from..];
+            let next = if is_in_gap {
+                rest.trim_start_matches(['\r', '\n'])
+            } else {
+                rest.strip_prefix("\r\n").or(rest.strip_prefix('\n')).unwrap_or(rest)
+            };
+            from = text.len() - next.len();
+        }
+    }
+    out + &text[from..]
 }
 
 /// An item of a list in the old text, at any depth.
@@ -158,5 +181,23 @@ fn flatten<'v>(value: &'v Value, items: &mut Vec<&'v Value>) {
     }
     if let Some(table) = value.as_table() {
         table.iter().for_each(|(_, value)| flatten(value, items));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::without_comments;
+
+    #[test]
+    fn only_comments_and_their_lines_are_removed() {
+        for (text, expected) in [
+            ("# a\n# b\n\nx = 1 # c\n  # d\ny = 2\n\n# e\n\n[z] #", "x = 1\ny = 2\n\n[z]"),
+            ("x = [\r\n  # a\r\n  1, # b\r\n]\r\n", "x = [\r\n  1,\r\n]\r\n"),
+            ("'#a' = \"\\\"#b\" # it's\nx = '''\n# c\n''' # \"d", "'#a' = \"\\\"#b\"\nx = '''\n# c\n'''"),
+            ("x = ? # invalid\n", "x = ?\n"),
+            (r##"{ "a": "\"#b\\", "c": "#" }"##, r##"{ "a": "\"#b\\", "c": "#" }"##),
+        ] {
+            assert_eq!(without_comments(text), expected);
+        }
     }
 }
