@@ -63,6 +63,11 @@ pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) ->
     Ok(is_over)
 }
 
+/// Returns true if Ctrl-C or SIGTERM has ended a search.
+pub(crate) fn is_interrupted() -> bool {
+    INTERRUPTED.load(Relaxed)
+}
+
 /// Runs one round of a search. Returns false if it has no parts, or after a signal.
 pub(crate) fn finish_round(parts: Vec<&mut dyn Search>) -> Result<bool> {
     Ok(!parts.is_empty() && finish(parts)?)

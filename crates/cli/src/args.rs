@@ -8,7 +8,7 @@ mod manual;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use clap::builder::{EnumValueParser, TypedValueParser as _};
+use clap::builder::{EnumValueParser, RangedU64ValueParser, TypedValueParser as _};
 use clap::{
     Arg, Args as Arguments, ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcommand,
     ValueEnum,
@@ -16,7 +16,7 @@ use clap::{
 use clap_complete::Shell;
 use document::Dur;
 use document::model::FaultKind;
-use explore::{FaultLengths, Figure, Goals, LockTable, Vary};
+use explore::{FaultLengths, Figure, Goals, LockTable, SearchOptions, Vary};
 use figure::Drawing;
 use timeline::svg::{WIDTH_MAX, WIDTH_MIN};
 
@@ -143,7 +143,7 @@ pub(crate) struct FigureArgs {
     pub(crate) scenario: ScenarioArgs,
     /// Value that the slider changes: a range such as fault.gc.for=1s..18s, a choice such as
     /// lock.kind=etcd,redis or variant=original,fenced, `fence`, or `none`
-    #[arg(long, value_name = "PATH=FROM..TO", default_value = "none")]
+    #[arg(long, value_name = "PATH=FROM..TO", default_value = figure::Options::CONTROL)]
     pub(crate) control: String,
     /// Value at which the slider starts [default: the scenario's]
     #[arg(long, allow_hyphen_values = true)]
@@ -187,6 +187,9 @@ pub(crate) struct FigureArgs {
     /// Write to a file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
+    /// Let the output replace an input or an existing scenario
+    #[arg(long)]
+    pub(crate) force: bool,
 }
 
 #[derive(Debug, Arguments)]
@@ -268,6 +271,9 @@ pub(crate) struct RunArgs {
     /// Write to a file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
+    /// Let the output replace an input or an existing scenario
+    #[arg(long)]
+    pub(crate) force: bool,
     /// Include the raw trace and its SHA-256 digest (table, json and markdown only)
     #[arg(long)]
     pub(crate) trace: bool,
@@ -370,13 +376,15 @@ pub(crate) struct SearchArgs {
     #[command(flatten)]
     pub(crate) scenario: ScenarioArgs,
     /// Maximum number of faults in one run
-    #[arg(long, value_name = "K", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=8))]
-    pub(crate) faults: u8,
+    #[arg(long, value_name = "K", default_value_t = SearchOptions::FAULTS)]
+    #[arg(value_parser = RangedU64ValueParser::<usize>::new().range(1..=SearchOptions::FAULTS_MAX))]
+    pub(crate) faults: usize,
     /// Kinds of fault to try [default: the faults of `compare`]
     #[arg(long, value_name = "KIND,...", value_delimiter = ',', value_parser = fault_kind)]
-    pub(crate) kinds: Vec<FaultKind>,
+    pub(crate) kinds: Option<Vec<FaultKind>>,
     /// Maximum number of simulations, including those that reduce the faults
-    #[arg(long, value_name = "RUNS", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "RUNS", default_value_t = SearchOptions::BUDGET)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) budget: u64,
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
@@ -437,8 +445,8 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "LOCK:FAULT", value_parser = crate::compare::cell, conflicts_with_all = [ANY_FORMAT, "fail_on"])]
     pub(crate) run: Option<(String, explore::LockFault)>,
     /// Exit with 1 for this finding in a row that --locks names, or without --locks in the row `own`
-    #[arg(long, value_enum, value_name = "FINDING", default_value_t = FailOn::Never)]
-    pub(crate) fail_on: FailOn,
+    #[arg(long, value_enum, value_name = "FINDING")]
+    pub(crate) fail_on: Option<FailOn>,
 }
 
 #[derive(Debug, Arguments)]
@@ -500,6 +508,9 @@ pub(crate) struct CheckArgs {
     /// Write the results to a JUnit XML file
     #[arg(long, value_name = "FILE")]
     pub(crate) junit: Option<PathBuf>,
+    /// Let the output replace an input or an existing scenario
+    #[arg(long)]
+    pub(crate) force: bool,
 }
 
 fn positive(text: &str) -> Result<f64, String> {

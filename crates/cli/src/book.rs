@@ -185,7 +185,7 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     let options = SvgOptions { width: WIDTH, ..SvgOptions::default() };
     let picture =
         if block.option("hide-after").is_some() { String::new() } else { framed_svg(&run, &options, &frame) };
-    let source = attribute(block.source.trim());
+    let source = attribute(block.source_without_comments().trim());
     // Of two equal attributes, the first one counts.
     Ok(format!(
         "<fence-post {attributes}height=\"{height:.0}\" document=\"{source}\">\n{picture}</fence-post>"

@@ -4,24 +4,24 @@
 //! An invalid document is reported as a result, and the remaining documents are checked.
 
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::Write as _;
+use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Result, anyhow};
 use document::model::Expect;
 use document::{Owner, Problem};
 use explore::check_expectations;
+use files::{OutputFile, Protected};
 use scenario::check::{Case, cases};
+use scenario::link::Link;
 use scenario::{Tone, expect};
 
 use crate::CommandOutcome;
 use crate::args::CheckArgs;
 use crate::junit;
-use crate::link::link;
 use crate::output::{Styled, print};
-use crate::scenarios::{Candidate, Content, all, problems_error};
+use crate::scenarios::{Candidate, Content, all, file_of, problems_error};
 use crate::wrap::item;
 
 /// Result of a document, as written or with a variant.
@@ -47,8 +47,8 @@ pub(crate) enum CheckStatus {
     Passed,
     /// An expectation failed.
     Failed,
-    /// The document has no expectations.
-    NoExpectations,
+    /// The document has no expectations, and its run can neither show nor rule out damage.
+    Unknown,
     /// The document is invalid.
     Invalid,
     /// The file is not a scenario.
@@ -60,8 +60,8 @@ impl CheckedCase {
         match &self.result {
             Err(NotRun::NotAScenario) => CheckStatus::Skipped,
             Err(NotRun::Invalid(_)) => CheckStatus::Invalid,
-            Ok((_, outcomes)) if outcomes.is_empty() => CheckStatus::NoExpectations,
             Ok((_, outcomes)) if outcomes.iter().all(|outcome| outcome.ok) => CheckStatus::Passed,
+            Ok(_) if self.failures().all(|failure| failure.is_unknown) => CheckStatus::Unknown,
             Ok(_) => CheckStatus::Failed,
         }
     }
@@ -93,12 +93,19 @@ impl CheckedCase {
         let ((case, _), change) = (self.result.as_ref().ok()?, failure.counterexample.as_ref()?);
         let mut changed = case.document.clone();
         changed.set(&change.path, &change.value).ok()?;
-        Some(link(&changed, case.variant.as_deref(), change.target().name_of(Owner::Fault)))
+        let link = Link::to_run(&changed, case.variant.as_deref(), change.target().name_of(Owner::Fault));
+        Some(format!("#{}", link.fragment()))
     }
 
     /// Returns the failed expectations.
     pub(crate) fn failures(&self) -> impl Iterator<Item = &expect::Outcome> {
         self.outcomes().iter().filter(|outcome| !outcome.ok)
+    }
+
+    fn expects_nothing(&self) -> bool {
+        self.result
+            .as_ref()
+            .is_ok_and(|(case, _)| case.scenario.expect.is_empty() && case.scenario.step.is_empty())
     }
 
     fn name(&self) -> String {
@@ -108,7 +115,7 @@ impl CheckedCase {
 
 pub(crate) fn check(args: &CheckArgs) -> Result<CommandOutcome> {
     let planned = planned(&args.scenarios)?;
-    let junit = args.junit.as_deref().map(create_file).transpose()?;
+    let junit = args.junit.as_deref().map(|path| junit_file(path, &planned, args.force)).transpose()?;
     let mut checked_cases = Vec::new();
     for PlannedCase { document, variant, case } in planned {
         let result = case.and_then(|case| {
@@ -120,24 +127,29 @@ pub(crate) fn check(args: &CheckArgs) -> Result<CommandOutcome> {
         checked_cases.push(checked);
     }
     print(&summary(&checked_cases))?;
-    if let Some(mut file) = junit {
-        file.write_all(junit::xml(&checked_cases)?.as_bytes()).context("cannot write the JUnit file")?;
+    if let Some(file) = junit {
+        file.write(junit::xml(&checked_cases)?.as_bytes())?;
     }
     let any = |status: CheckStatus| checked_cases.iter().any(|checked| checked.status() == status);
-    Ok(match (any(CheckStatus::Invalid), any(CheckStatus::Failed)) {
-        (true, _) => CommandOutcome::Invalid,
-        (false, true) => CommandOutcome::Failed,
-        (false, false) => CommandOutcome::Done,
+    Ok(if any(CheckStatus::Invalid) {
+        CommandOutcome::Invalid
+    } else if any(CheckStatus::Failed) {
+        CommandOutcome::Failed
+    } else if any(CheckStatus::Unknown) {
+        CommandOutcome::Unknown
+    } else {
+        CommandOutcome::Done
     })
 }
 
-/// Creates the file for the results. Called first, so that a bad path fails before any scenario
+/// Prepares the file for the results. Called first, so that a bad path fails before any scenario
 /// runs.
-fn create_file(path: &Path) -> Result<File> {
+fn junit_file(path: &Path, planned: &[PlannedCase], force: bool) -> Result<OutputFile> {
     if let Some(parent) = path.parent() {
         fs::create_dir_all(parent).map_err(|error| anyhow!("cannot create {}: {error}", parent.display()))?;
     }
-    File::create(path).map_err(|error| anyhow!("cannot write {}: {error}", path.display()))
+    let inputs = planned.iter().filter_map(|case| file_of(&case.document)).collect();
+    OutputFile::new(path, &Protected::unless(force, inputs))
 }
 
 /// A scenario to run, or the reason for which it can't run.
@@ -204,12 +216,17 @@ fn full_name(document: &str, variant: Option<&str>) -> String {
 fn line(checked: &CheckedCase) -> Styled {
     let count = checked.outcomes().len();
     let (tone, label, result) = match checked.status() {
+        CheckStatus::Passed if checked.expects_nothing() => {
+            (Tone::Good, "ok", "no expectations, and no damage".to_owned())
+        }
         CheckStatus::Passed if count == 1 => (Tone::Good, "ok", "1 expectation met".to_owned()),
         CheckStatus::Passed => (Tone::Good, "ok", format!("all {count} expectations met")),
         CheckStatus::Failed => {
             (Tone::Bad, "FAILED", format!("{} of {count} expectations failed", checked.failures().count()))
         }
-        CheckStatus::NoExpectations => (Tone::Fault, "empty", "no expectations to check".to_owned()),
+        CheckStatus::Unknown => {
+            (Tone::Fault, "UNKNOWN", "cannot rule out damage; add an [[expect]]".to_owned())
+        }
         CheckStatus::Invalid => (Tone::Bad, "INVALID", "cannot run".to_owned()),
         CheckStatus::Skipped => (Tone::Plain, "skipped", "not a scenario".to_owned()),
     };
@@ -240,7 +257,7 @@ fn summary(all: &[CheckedCase]) -> String {
     let mut out =
         format!("{played} run: {} ok, {} failed", count(CheckStatus::Passed), count(CheckStatus::Failed));
     for (status, words) in [
-        (CheckStatus::NoExpectations, "without expectations"),
+        (CheckStatus::Unknown, "unknown"),
         (CheckStatus::Invalid, "invalid"),
         (CheckStatus::Skipped, "skipped"),
     ] {

@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use document::hint;
-use explore::{Cell, CellSearch, LockFault, LockReport, LockTable, Search};
+use explore::{Cell, CellSearch, LockFault, LockReport, LockTable, Mark, Search};
 use scenario::Tone;
 
 use crate::CommandOutcome;
@@ -49,7 +49,13 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
         CompareFormat::Text => text(&table, report).print()?,
     }
     let rows = report.rows().filter(|(row, _)| guarded.contains(&row.lock.as_str()));
-    Ok(args.fail_on.outcome(|| Findings::of_rows(rows.map(|(_, cells)| cells))))
+    let mut rows = rows.map(|(_, cells)| cells);
+    let is_unknown = |cells: &[Option<Cell>]| Mark::leave_damage_open(cells.iter().flatten().map(Cell::mark));
+    Ok(match args.fail_on {
+        Some(fail_on) => fail_on.outcome(|| Findings::of_rows(rows)),
+        None if rows.any(is_unknown) => CommandOutcome::Unknown,
+        None => CommandOutcome::Done,
+    })
 }
 
 /// Reads the name of a row.

@@ -92,7 +92,7 @@ impl Findings {
         }
     }
 
-    /// Judges a search. It passes only if it has ended by itself and all its runs have settled.
+    /// Judges a search. It passes only if it has covered each fault and ended by itself, and all its runs have settled.
     pub(crate) fn of_search(answer: &SearchAnswer) -> Self {
         let result = &answer.result;
         // A repeated write damages data, also if the report shows another run.
@@ -117,6 +117,8 @@ impl Findings {
         } else if result.judged <= 1 {
             // The first run of a search has no fault.
             Finding::Unknown("no run with a fault was judged")
+        } else if !answer.has_covered_each_fault() {
+            Finding::Unknown("the search ended before it had covered each fault")
         } else {
             Finding::Absent
         };
@@ -160,6 +162,7 @@ const fn damage_of(data: Data) -> Finding {
 #[cfg(test)]
 mod tests {
     use document::Document;
+    use document::model::FaultKind;
     use explore::{Bounds, CounterexampleSearch};
     use scenario::Unsettled;
 
@@ -168,8 +171,8 @@ mod tests {
     #[test]
     fn a_search_passes_only_if_it_has_ended_and_judged_all_its_runs() {
         let document = Document::parse(scenario::story("versioned-row").unwrap().text).unwrap();
-        let mut search =
-            CounterexampleSearch::new(&document, Bounds { budget: 20, ..Bounds::default() }).unwrap();
+        let bounds = Bounds { faults: 2, kinds: vec![FaultKind::ClockJump], budget: 600 };
+        let mut search = CounterexampleSearch::new(&document, bounds).unwrap();
         assert!(search.advance(u64::MAX));
         let findings = |change: fn(&mut SearchAnswer)| {
             let mut answer = search.answer();

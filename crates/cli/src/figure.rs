@@ -4,12 +4,13 @@ use std::fs;
 
 use anyhow::{Context as _, Error, Result};
 use figure::{Drawn, FILES, Figure, Files, Options};
+use files::{OutputFile, Protected};
+use scenario::link::Link;
 
 use crate::CommandOutcome;
 use crate::args::FigureArgs;
-use crate::link::link_to;
 use crate::output::{print_warning, write_output};
-use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::scenarios::{NamedDocument, file_of, load_changed, problems_error};
 
 pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
@@ -30,16 +31,22 @@ pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
         (None, Some(folder)) => Files::At(folder.to_string_lossy().replace('\\', "/")),
         (None, None) => Files::Inline,
     };
-    let figure =
-        Figure::new(&link_to(&document, args.scenario.variant.as_deref()), &options).map_err(Error::msg)?;
+    let figure = Figure::new(&Link::to_document(&document, args.scenario.variant.as_deref()), &options)
+        .map_err(Error::msg)?;
+    let protected = Protected::unless(args.force, Vec::from_iter(file_of(&args.scenario.scenario)));
+    let mut shared = Vec::new();
+    if let Some(folder) = &args.files {
+        fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
+        for (name, text) in FILES {
+            shared.push((OutputFile::new(&folder.join(name), &protected)?, text));
+        }
+    }
+    let output = args.output.as_ref().map(|path| OutputFile::new(path, &protected)).transpose()?;
     let html =
         if args.svg { figure.svg() } else { Drawn::new(figure, args.frames, &files).map(print_warnings) }
             .map_err(Error::msg)?;
-    if let Some(folder) = &args.files {
-        fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
-        FILES.iter().try_for_each(|(name, text)| write_output(text.as_bytes(), Some(&folder.join(name))))?;
-    }
-    write_output(html.as_bytes(), args.output.as_deref())?;
+    shared.iter().try_for_each(|(file, text)| file.write(text.as_bytes()))?;
+    write_output(html.as_bytes(), output.as_ref())?;
     Ok(CommandOutcome::Done)
 }
 

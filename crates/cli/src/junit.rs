@@ -37,7 +37,6 @@ fn status(checked: &CheckedCase) -> TestCaseStatus {
         Err(NotRun::Invalid(problems)) => {
             unsuccessful(NonSuccessKind::Error, problems.lines().map(String::from).collect())
         }
-        Ok((_, outcomes)) if outcomes.is_empty() => skipped("no expectations to check"),
         Ok((_, outcomes)) if outcomes.iter().all(|outcome| outcome.ok) => TestCaseStatus::success(),
         Ok(_) => {
             let failures = checked.failures();

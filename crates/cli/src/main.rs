@@ -14,7 +14,6 @@ mod figure;
 mod fix;
 mod import;
 mod junit;
-mod link;
 mod lint;
 mod live;
 mod marks;
@@ -48,7 +47,7 @@ enum CommandOutcome {
     Failed,
     /// Some documents are invalid; the remaining ones were processed.
     Invalid,
-    /// `search` could judge no run, or `--fail-on` cannot decide.
+    /// A search has ended without an answer, or `check` or `--fail-on` cannot decide.
     Unknown,
 }
 
@@ -81,6 +80,7 @@ fn main() -> ExitCode {
         Command::Man { folder } => shell::man(&folder),
     };
     match outcome {
+        Ok(CommandOutcome::Done) if all_cores::is_interrupted() => ExitCode::from(3),
         Ok(CommandOutcome::Done) => ExitCode::SUCCESS,
         Ok(CommandOutcome::Failed) => ExitCode::from(1),
         Ok(CommandOutcome::Invalid) => ExitCode::from(2),

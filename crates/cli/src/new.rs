@@ -9,6 +9,7 @@ use clap::{Arg, Args, Command, ValueEnum};
 use document::lint::Rule;
 use document::new_document::{Incident, LockChoice, STORES, System, Workload};
 use document::{Dur, Value};
+use files::{OutputFile, Protected};
 
 use crate::CommandOutcome;
 use crate::output::{print_warning, write_output};
@@ -60,6 +61,9 @@ pub(crate) struct NewArgs {
     /// Write to a file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     output: Option<PathBuf>,
+    /// Let the output replace an existing scenario
+    #[arg(long)]
+    force: bool,
 }
 
 /// The entries of [`STORES`], in their order.
@@ -178,6 +182,9 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
     system.incident_length = args.length.map(Into::into);
     let document = system.document()?;
     let scenario = document.scenario()?;
+    let is_same = |text: &str| text == document.text();
+    let protected = Protected::unless(args.force, Vec::new()).except(&is_same);
+    let file = args.output.map(|path| OutputFile::new(&path, &protected)).transpose()?;
     if let Some(about) = document.at("about").and_then(Value::as_str) {
         print_warning(about);
     }
@@ -186,6 +193,6 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
             print_warning(&finding.problem.message);
         }
     }
-    write_output(document.text().as_bytes(), args.output.as_deref())?;
+    write_output(document.text().as_bytes(), file.as_ref())?;
     Ok(CommandOutcome::Done)
 }

@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 use document::model::Scenario;
 use document::text::join_words;
 use document::{FaultKey, NetworkKey, Owner, Path};
-use explore::{Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Vary, report};
+use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Vary, report};
 use serde_json::json;
 
 use crate::CommandOutcome;
@@ -68,6 +68,10 @@ pub(crate) fn report(
     incidents: Option<(HarmfulTime, Exposure)>,
     format: OddsFormat,
 ) -> Result<CommandOutcome> {
+    let is_incomplete = |(time, exposure): &(HarmfulTime, Exposure)| {
+        time.incidents(exposure).certainty == Certainty::Incomplete
+    };
+    let is_complete = odds.is_complete() && !incidents.as_ref().is_some_and(is_incomplete);
     if format == OddsFormat::Json {
         let mut object = report::odds_json(odds, scenario);
         if let Some((time, exposure)) = incidents {
@@ -93,7 +97,7 @@ pub(crate) fn report(
         });
         print(&(text::table(scenario, first, odds) + &often.unwrap_or_default()))?;
     }
-    Ok(CommandOutcome::Done)
+    Ok(if is_complete { CommandOutcome::Done } else { CommandOutcome::Unknown })
 }
 
 /// Returns examples of `--vary`: the start of each fault.

@@ -1,13 +1,12 @@
 //! Output to the terminal, to pipes and to files.
 
 use std::fmt::Write as _;
-use std::fs;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
-use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use anyhow::{Context as _, Result};
 use clap::ColorChoice;
+use files::OutputFile;
 use scenario::Tone;
 
 /// Applies `--color` to all further output.
@@ -60,9 +59,9 @@ pub(crate) fn print(text: &str) -> Result<()> {
 
 /// Writes to a file, or to standard output if there is none. Pipes get the bytes unchanged; a
 /// terminal gets [escaped] text.
-pub(crate) fn write_output(bytes: &[u8], file: Option<&Path>) -> Result<()> {
+pub(crate) fn write_output(bytes: &[u8], file: Option<&OutputFile>) -> Result<()> {
     match (file, std::str::from_utf8(bytes)) {
-        (Some(file), _) => fs::write(file, bytes).with_context(|| format!("cannot write {}", file.display())),
+        (Some(file), _) => file.write(bytes),
         (None, Ok(text)) if io::stdout().is_terminal() => print(text),
         (None, _) => write_to(io::stdout().lock(), bytes),
     }

@@ -9,7 +9,9 @@ use document::Document;
 use document::lint::Rule;
 use document::model::{Fault, FaultKind, Lock, Scenario};
 use document::text::instant;
+use files::{OutputFile, Protected};
 use kernel::SimTime;
+use scenario::link::Link;
 use scenario::why::otherwise;
 use scenario::{Run, Tone, listing, report, simulate};
 use timeline::Frame;
@@ -18,10 +20,9 @@ use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, animated_svg, framed_sv
 use crate::CommandOutcome;
 use crate::args::{DetailArg, RunArgs, RunFormat, ThemeArg};
 use crate::fail_on::Findings;
-use crate::link::link_to;
 use crate::output::{Styled, print, print_warning, write_output};
 use crate::png;
-use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::scenarios::{NamedDocument, file_of, load_changed, problems_error};
 use crate::wrap::terminal_columns;
 
 pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
@@ -30,6 +31,10 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
     validate_flags(args, format)?;
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
+    let is_same = |text: &str| format == RunFormat::Toml && text == document.to_toml();
+    let protected =
+        Protected::unless(args.force, Vec::from_iter(file_of(&args.scenario.scenario))).except(&is_same);
+    let file = args.output.as_ref().map(|path| OutputFile::new(path, &protected)).transpose()?;
     let mut run = simulate(&scenario);
     if !matches!(format, RunFormat::Toml | RunFormat::Program) {
         explore::conclude(&document, &mut run);
@@ -43,12 +48,12 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
         }
     }
     let report = told(&document, &run, args, format)?;
-    match (format, &args.output) {
+    match (format, &file) {
         (RunFormat::Summary | RunFormat::Table, None) => {
             with_colour(&String::from_utf8_lossy(&report), run.headline.tone).print()?;
         }
         (RunFormat::Program, None) => print(&String::from_utf8_lossy(&report))?,
-        (_, output) => write_output(&report, output.as_deref())?,
+        (_, file) => write_output(&report, file.as_ref())?,
     }
     if args.format.is_none()
         && let Some(path) = &args.output
@@ -127,9 +132,10 @@ fn told(document: &Document, run: &Run, args: &RunArgs, format: RunFormat) -> Re
                 + &trace(run, args.trace, "\n## Trace\n\nSHA-256 ", "\n```text", "```\n")
         }
         RunFormat::Mermaid => report::mermaid(run),
-        RunFormat::Svg => {
-            with_link(&picture(run, args)?, &link_to(document, args.scenario.variant.as_deref()).fragment())
-        }
+        RunFormat::Svg => with_link(
+            &picture(run, args)?,
+            &Link::to_document(document, args.scenario.variant.as_deref()).fragment(),
+        ),
         RunFormat::Png => return png::render_png(&picture(run, args)?),
     };
     Ok(text.into_bytes())

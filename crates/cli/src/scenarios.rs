@@ -51,6 +51,15 @@ fn load_one(argument: &str) -> Result<NamedDocument> {
     from_file(path)
 }
 
+/// Returns the file that an argument names; `None` for a story.
+pub(crate) fn file_of(argument: &str) -> Option<&Path> {
+    match argument {
+        "-" => Some(Path::new("/dev/stdin")),
+        _ if scenario::story(argument).is_some() => None,
+        _ => Some(Path::new(argument)),
+    }
+}
+
 /// Loads a scenario and applies `--variant`, then `--set`, then `--seed`.
 pub(crate) fn load_changed(args: &ScenarioArgs) -> Result<NamedDocument> {
     let NamedDocument { name, document } = load_one(&args.scenario)?;

@@ -4,14 +4,14 @@ use anyhow::Result;
 use document::model::Scenario;
 use document::text::length;
 use document::{Owner, Path, Problems};
-use explore::{Bounds, Counterexample, CounterexampleSearch, SearchAnswer, report};
+use explore::{Counterexample, SearchAnswer, SearchOptions, report};
+use scenario::link::Link;
 use scenario::{Tone, simulate};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish_round;
 use crate::args::{Format, SearchArgs};
 use crate::fail_on::{Finding, Findings};
-use crate::link::link;
 use crate::output::{Styled, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 use crate::wrap::paragraph;
@@ -20,19 +20,15 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let wrong = |problems| problems_error(&name, &problems);
     let scenario = document.scenario().map_err(wrong)?;
-    let (faults, budget) = (usize::from(args.faults), args.budget);
-    let search = if args.kinds.is_empty() {
-        CounterexampleSearch::with_faults_of_table(&document, faults, budget)
-    } else {
-        CounterexampleSearch::new(&document, Bounds { faults, kinds: args.kinds.clone(), budget })
-    };
-    let mut search = search.map_err(wrong)?;
+    let options = SearchOptions { faults: args.faults, kinds: args.kinds.clone(), budget: args.budget };
+    let mut search = options.start(&document).map_err(wrong)?;
     while finish_round(search.round())? {}
     let answer = search.answer();
-    let result = &answer.result;
     let variant = args.scenario.variant.as_deref();
-    let found = result.found.as_ref();
-    let link = found.map(|found| link(&found.document, variant, found.faults.first().map(String::as_str)));
+    let found = answer.result.found.as_ref();
+    let link =
+        found.map(|found| Link::to_run(&found.document, variant, found.faults.first().map(String::as_str)));
+    let link = link.map(|link| format!("#{}", link.fragment()));
     let findings = Findings::of_search(&answer);
     match args.format {
         Format::Json => {
@@ -41,11 +37,11 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
         }
         Format::Text => text(&scenario, &answer, findings.violation, link).map_err(wrong)?.print()?,
     }
-    // Without the option, the exit code depends only on the reported run, also after an interruption.
+    // Without the option, the exit code depends only on the reported answer.
     Ok(match args.fail_on {
         Some(fail_on) => fail_on.outcome(|| findings),
         None if found.is_some() => CommandOutcome::Failed,
-        None if result.judged == 0 => CommandOutcome::Unknown,
+        None if answer.is_unknown() => CommandOutcome::Unknown,
         None => CommandOutcome::Done,
     })
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::str::FromStr;
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use document::{Document, decode};
+use document::{Document, decode, without_comments};
 use explore::{OddsSearch, Vary};
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ impl Shard {
         let results = search.save().into_iter().enumerate().filter(|(index, _)| self.has(*index));
         let mut piece = json!({
             "version": env!("CARGO_PKG_VERSION"),
-            "scenario": document.to_toml(),
+            "scenario": without_comments(&document.to_toml()),
             "vary": vary.iter().map(Vary::to_string).collect::<Vec<_>>(),
             "shard": [self.number, self.count],
             "settled": true,
@@ -97,7 +97,7 @@ impl Piece {
         let name = path.display().to_string();
         let bytes = fs::read(path).map_err(|error| anyhow!("cannot read {name}: {error}"))?;
         let text = decode(&bytes).map_err(|problem| damaged(&name, problem.message))?;
-        let value: Value = match serde_json::from_str(&text) {
+        let mut value: Value = match serde_json::from_str(&text) {
             Ok(value) => value,
             Err(error) if error.is_eof() => return Err(damaged(&name, "the file is empty or cut off")),
             Err(error) if text.contains("\"shard\"") => {
@@ -112,6 +112,10 @@ impl Piece {
         let shard = serde_json::from_value::<(usize, usize)>(value["shard"].clone()).ok();
         let shard = shard.and_then(|(number, count)| format!("{number}/{count}").parse().ok());
         let shard = shard.ok_or_else(|| anyhow!("{name} is not an output of `fencepost odds --shard`"))?;
+        // Results of earlier releases have the comments.
+        if let Some(Value::String(scenario)) = value.get_mut("scenario") {
+            *scenario = without_comments(scenario);
+        }
         Ok(Self { name, value, shard })
     }
 

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use clap_complete::Shell;
+use clap_mangen::Man;
+use files::{OutputFile, Protected};
 
 use crate::output::write_output;
 use crate::{CommandOutcome, args};
@@ -17,7 +19,13 @@ pub(crate) fn completions(shell: Shell) -> Result<CommandOutcome> {
 }
 
 pub(crate) fn man(folder: &Path) -> Result<CommandOutcome> {
-    let written = fs::create_dir_all(folder).and_then(|()| clap_mangen::generate_to(args::command(), folder));
-    written.with_context(|| format!("cannot write to {}", folder.display()))?;
+    fs::create_dir_all(folder).with_context(|| format!("cannot write to {}", folder.display()))?;
+    let mut root = args::command().disable_help_subcommand(true);
+    root.build();
+    for command in root.get_subcommands().chain([&root]) {
+        let (page, mut text) = (Man::new(command.clone()), Vec::new());
+        page.render(&mut text)?;
+        OutputFile::new(&folder.join(page.get_filename()), &Protected::NOTHING)?.write(&text)?;
+    }
     Ok(CommandOutcome::Done)
 }

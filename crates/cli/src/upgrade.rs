@@ -1,12 +1,11 @@
 //! `fencepost upgrade`: replaces the names of earlier releases in files.
 
 use std::fs;
-use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use document::Document;
-use tempfile::NamedTempFile;
+use files::{OutputFile, Protected};
 
 use crate::CommandOutcome;
 use crate::args::UpgradeArgs;
@@ -57,27 +56,21 @@ fn upgrade_file(name: &str, document: &Document) -> Result<bool> {
     ensure!(upgraded == *document, "cannot upgrade {name} without changing its meaning");
     let has_old_names = text != document.text();
     if has_old_names {
-        replace(Path::new(name), document.text(), text).with_context(|| format!("cannot write {name}"))?;
+        let path = Path::new(name);
+        let bytes =
+            with_new_text(path, document.text(), text).with_context(|| format!("cannot write {name}"))?;
+        OutputFile::new(path, &Protected::NOTHING)?.write(&bytes)?;
     }
     Ok(has_old_names)
 }
 
-/// Replaces the text of a file in one step. Keeps its encoding, its permissions and symbolic links to it.
-fn replace(path: &Path, old: &str, new: &str) -> Result<()> {
-    let path = fs::canonicalize(path)?;
-    let metadata = fs::metadata(&path)?;
-    ensure!(metadata.is_file(), "it is not a regular file");
-    ensure!(!metadata.permissions().readonly(), "the file is read-only");
-    let bytes = fs::read(&path)?;
+/// Returns the bytes of a file with another text, in the same encoding.
+fn with_new_text(path: &Path, old: &str, new: &str) -> Result<Vec<u8>> {
+    ensure!(fs::metadata(path)?.is_file(), "it is not a regular file");
+    let bytes = fs::read(path)?;
     let encoded = ENCODINGS.iter().find_map(|encode| {
         let byte_order_mark = bytes.strip_suffix(encode(old).as_slice())?;
         Some([byte_order_mark, &encode(new)].concat())
     });
-    let encoded = encoded.context("the file has changed since it was read")?;
-    let mut file = NamedTempFile::new_in(path.parent().context("the file has no directory")?)?;
-    file.write_all(&encoded)?;
-    file.as_file().set_permissions(metadata.permissions())?;
-    file.as_file().sync_all()?;
-    file.persist(&path)?;
-    Ok(())
+    encoded.context("the file has changed since it was read")
 }

@@ -44,7 +44,7 @@ pub use questions::common_faults::{
 };
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
-    SearchResult, SearchScope,
+    SearchOptions, SearchResult, SearchScope,
 };
 pub use questions::fixes::{
     CellResult, Cost, FailedRun, Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Origin,

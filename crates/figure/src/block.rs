@@ -78,6 +78,15 @@ impl Block {
         Ok(link)
     }
 
+    /// Returns the source for a page that others read: without the comments of its document, also if a link has that.
+    pub fn source_without_comments(&self) -> String {
+        match Link::from_embed(&self.source) {
+            Ok(Link { text: Some(text), .. }) if text == self.source => document::without_comments(&text),
+            Ok(link) if link.text.is_some() => link.fragment(),
+            Ok(_) | Err(_) => self.source.clone(),
+        }
+    }
+
     /// Returns the options of a figure with a control.
     pub fn figure_options(&self) -> Options {
         let mut options = Options::default();

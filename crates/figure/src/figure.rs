@@ -95,7 +95,7 @@ impl Figure {
     pub fn of(document: Document, options: &Options) -> Result<Self, String> {
         let scenario = document.scenario().map_err(|problems| problems.to_string())?;
         let of = |option: &'static str| move |why: String| format!("{option}: {why}");
-        let control = options.control.as_deref().unwrap_or("none");
+        let control = options.control.as_deref().unwrap_or(Options::CONTROL);
         let control = Control::parse(control, &document, &scenario).map_err(of("control"))?;
         let start = control.start(&document, options.value.as_deref()).map_err(of("value"))?;
         options.app.as_deref().map_or(Ok(()), check_address).map_err(of("app"))?;

@@ -29,6 +29,9 @@ pub struct Options {
 }
 
 impl Options {
+    /// Default of `control`.
+    pub const CONTROL: &str = "none";
+
     /// Names of all options.
     pub const ALL_NAMES: &[&str] =
         &["control", "value", "label", "caption", "lanes", "view", "app", "listing", "number", "logs"];

@@ -56,6 +56,18 @@ pub fn describe_figures() -> String {
     json!({ "options": figure::Options::ALL_NAMES, "files": FILES }).to_string()
 }
 
+/// Returns the text of a document without its comments.
+#[wasm_bindgen]
+pub fn without_comments(text: &str) -> String {
+    document::without_comments(text)
+}
+
+/// Returns true if a file has a scenario, valid or not.
+#[wasm_bindgen]
+pub fn is_scenario_file(name: &str, bytes: &[u8]) -> bool {
+    document::is_scenario_file(name, bytes)
+}
+
 /// Returns advice for an unknown word. `known` has a word on each line.
 #[wasm_bindgen]
 pub fn hint(word: &str, known: &str) -> Option<String> {

@@ -34,6 +34,7 @@ fn expectation(outcome: &Outcome) -> Value {
         "what": outcome.what,
         "passed": outcome.ok,
         "sampled": outcome.is_sampled,
+        "unknown": outcome.is_unknown,
         "got": got,
         "counterexample": counterexample,
     })

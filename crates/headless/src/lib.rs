@@ -22,7 +22,9 @@ use scenario::{report, simulate};
 use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-pub use crate::authoring::{describe_block, describe_figures, draw_block, draw_document, hint};
+pub use crate::authoring::{
+    describe_block, describe_figures, draw_block, draw_document, hint, is_scenario_file, without_comments,
+};
 pub use crate::logs::LogReader;
 use crate::options::{Format, Options, RUN_KEYS};
 

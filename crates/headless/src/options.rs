@@ -18,7 +18,7 @@ const FORMATS: [(&str, Format); 3] =
 /// Changes of the document, and format of the report.
 #[derive(Debug, PartialEq)]
 pub(crate) struct Options {
-    variant: Option<String>,
+    pub(crate) variant: Option<String>,
     set: Vec<(String, String)>,
     seed: Option<i64>,
     pub(crate) format: Format,

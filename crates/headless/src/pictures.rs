@@ -17,14 +17,16 @@ const CHANGES: [&str; 3] = ["variant", "set", "seed"];
 struct Own(Map<String, Value>);
 
 impl Own {
-    /// Returns the document with its changes, and the options with these names.
-    fn read(document: &str, options: &str, names: &[&str]) -> Result<(Document, Self), Problems> {
+    /// Returns the document with its changes, a link to it, and the options with these names.
+    fn read(document: &str, options: &str, names: &[&str]) -> Result<(Document, Link, Self), Problems> {
         let all: Map<String, Value> = serde_json::from_str(options)
             .map_err(|error| problem("", format!("expected a JSON object: {error}"), None))?;
         let (own, others): (Map<_, _>, Map<_, _>) =
             all.into_iter().partition(|(name, _)| names.contains(&name.as_str()));
         let changes = Options::read(&Value::Object(others).to_string(), &[&CHANGES, names].concat())?;
-        Ok((changes.apply_to(Document::parse(document)?)?, Self(own)))
+        let document = changes.apply_to(Document::parse(document)?)?;
+        let link = Link::to_document(&document, changes.variant.as_deref());
+        Ok((document, link, Self(own)))
     }
 
     /// Returns an option if it is present; fails if `read` does not accept its value.
@@ -42,7 +44,7 @@ impl Own {
 }
 
 pub(crate) fn svg(document: &str, options: &str) -> Result<String, Problems> {
-    let (document, own) = Own::read(document, options, &["theme", "width", "detail", "animated"])?;
+    let (document, link, own) = Own::read(document, options, &["theme", "width", "detail", "animated"])?;
     let themes = [("light", Theme::Light), ("dark", Theme::Dark), ("both", Theme::Both)];
     let theme =
         own.get("theme", "light, dark or both", |name| themes.iter().find(|(known, _)| name == known))?;
@@ -64,10 +66,7 @@ pub(crate) fn svg(document: &str, options: &str) -> Result<String, Problems> {
         ..usual
     };
     let frame = if detail == Some("all") { Frame::all(&run) } else { Frame::of(&run.focus) };
-    Ok(with_link(
-        &draw(&run, &picture, &frame),
-        &Link { text: Some(document.to_toml()), ..Link::default() }.fragment(),
-    ))
+    Ok(with_link(&draw(&run, &picture, &frame), &link.fragment()))
 }
 
 pub(crate) fn figure(document: &str, options: &str) -> Result<String, Problems> {
@@ -75,9 +74,9 @@ pub(crate) fn figure(document: &str, options: &str) -> Result<String, Problems> 
     Ok(drawn.map_err(invalid)?.html)
 }
 
-/// A valid document with the options of its figure.
+/// The link to a valid document, with the options of its figure.
 pub(crate) struct FigureRequest {
-    document: Document,
+    link: Link,
     options: figure::Options,
     frames: usize,
     files: Files,
@@ -85,7 +84,7 @@ pub(crate) struct FigureRequest {
 
 impl FigureRequest {
     pub(crate) fn read(document: &str, options: &str) -> Result<Self, Problems> {
-        let (document, own) =
+        let (document, link, own) =
             Own::read(document, options, &[figure::Options::ALL_NAMES, &["frames", "files"]].concat())?;
         document.scenario()?;
         let mut options = figure::Options::default();
@@ -104,16 +103,16 @@ impl FigureRequest {
         let files = own
             .get("files", "an address", Value::as_str)?
             .map_or(Files::Inline, |at| Files::At(at.to_owned()));
-        Ok(Self { document, options, frames, files })
+        Ok(Self { link, options, frames, files })
     }
 
     pub(crate) fn draw(self) -> Result<Drawn, String> {
-        Drawn::new(Figure::of(self.document, &self.options)?, self.frames, &self.files)
+        Drawn::new(Figure::new(&self.link, &self.options)?, self.frames, &self.files)
     }
 
     /// Returns the first frame as an SVG file.
     pub(crate) fn svg(self) -> Result<String, String> {
-        Figure::of(self.document, &self.options)?.svg()
+        Figure::new(&self.link, &self.options)?.svg()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use document::model::FaultKind;
 use document::{Document, Problem, hint};
-use explore::{Bounds, CounterexampleSearch, FixSearch, OddsSearch, Vary, report};
+use explore::{FixSearch, OddsSearch, SearchOptions, Vary, report};
 use scenario::link::Link;
 use serde_json::{Map, Value};
 
@@ -13,7 +13,7 @@ use crate::problems::{VariantProblems, problem};
 const KEYS: [&str; 3] = ["variant", "set", "seed"];
 /// Options of [`search`].
 const SEARCH_KEYS: [&str; 6] = ["variant", "set", "seed", "faults", "kinds", "budget"];
-const FAULTS_MAX: u64 = 8;
+const FAULTS_MAX: u64 = SearchOptions::FAULTS_MAX;
 
 /// Returns the report of `fencepost odds --json`. `vary` is a JSON object with one or two paths and
 /// ranges.
@@ -64,13 +64,14 @@ pub(crate) fn known_options(options: &str, keys: &[&'static str]) -> Result<Map<
 pub(crate) fn search(document: &str, options: &str) -> Result<Value, VariantProblems> {
     let mut options = known_options(options, &SEARCH_KEYS)?;
     let bounds = bounds(&mut options)?;
+    let variant = options.get("variant").and_then(Value::as_str).map(str::to_owned);
     let document = changed(document, &Value::Object(options).to_string())?;
-    let mut search = CounterexampleSearch::new(&document, bounds)?;
+    let mut search = bounds.start(&document)?;
     while !search.advance(u64::MAX) {}
     let answer = search.answer();
     let link = answer.result.found.as_ref().map(|found| {
-        let text = Some(found.document.to_toml());
-        format!("#{}", Link { text, fault: found.faults.first().cloned(), ..Link::default() }.fragment())
+        let fault = found.faults.first().map(String::as_str);
+        format!("#{}", Link::to_run(&found.document, variant.as_deref(), fault).fragment())
     });
     Ok(report::search_answer_json(&answer, link.as_deref()))
 }
@@ -83,8 +84,8 @@ pub(crate) fn changed(document: &str, options: &str) -> Result<Document, Variant
 }
 
 /// Takes the bounds of a search out of the options.
-fn bounds(options: &mut Map<String, Value>) -> Result<Bounds, Problem> {
-    let mut bounds = Bounds::default();
+fn bounds(options: &mut Map<String, Value>) -> Result<SearchOptions, Problem> {
+    let mut bounds = SearchOptions::default();
     if let Some(faults) = options.shift_remove("faults") {
         let count = faults.as_u64().filter(|count| (1..=FAULTS_MAX).contains(count));
         let wrong = || problem("options.faults", format!("expected an integer from 1 to {FAULTS_MAX}"));
@@ -96,7 +97,7 @@ fn bounds(options: &mut Map<String, Value>) -> Result<Bounds, Problem> {
     }
     if let Some(kinds) = options.shift_remove("kinds") {
         let kinds = kinds.as_array().ok_or_else(|| problem("options.kinds", "expected a list of kinds"))?;
-        bounds.kinds = kinds.iter().map(kind).collect::<Result<_, _>>()?;
+        bounds.kinds = Some(kinds.iter().map(kind).collect::<Result<_, _>>()?);
     }
     Ok(bounds)
 }

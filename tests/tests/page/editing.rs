@@ -8,7 +8,7 @@ use fencepost_tests::case;
 use kernel::Span;
 use scenario::{Run, simulate};
 
-use crate::driver::{journey, workspace};
+use crate::driver::{journey, on_link, workspace};
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
 
@@ -185,6 +185,23 @@ async fn the_document_is_edited_as_text_and_survives_a_reload(page: &Page) {
     page.wait_for("the dragged text", &dragged, async || page.value(DOCUMENT).await).await;
     page.more("#reset").await;
     page.shows_run_of("billing", None, &[]).await;
+}
+
+/// People copy the address, so it has no comments. A reload opens the user's own copy, which has them.
+#[test]
+fn comments_stay_out_of_the_address_and_survive_a_reload() {
+    let text = include_str!("../../scenarios/late-write.toml");
+    let link = scenario::link::Link { text: Some(text.to_owned()), ..Default::default() };
+    on_link("own-comments", &format!("#{}", link.fragment()), async move |page| {
+        page.open_tab("words").await;
+        let commented = format!("seed = 4711 # CANARY\n{text}");
+        type_document(&page, &commented).await;
+        page.shown("the edit in the address", "return location.hash.includes('4711')").await;
+        assert_eq!(page.run("return location.hash.includes('CANARY')", vec![]).await, false);
+        page.client.refresh().await.unwrap();
+        page.open_tab("words").await;
+        page.wait_for("the own copy", &commented, async || page.value(DOCUMENT).await).await;
+    });
 }
 
 /// The Why tab shows a chain of events, and a click moves the playhead to one of them.

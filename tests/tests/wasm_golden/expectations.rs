@@ -9,16 +9,14 @@ pub(super) fn check(name: &str, bytes: &[u8]) {
         let (variant, problems) = &invalid[0];
         panic!("{name}, {}: {problems}", variant.as_deref().unwrap_or("as written"))
     });
-    let (mut checked, mut failed) = (0, Vec::new());
+    let mut failed = Vec::new();
     for case in cases {
         let variant = case.variant.as_deref().unwrap_or("as written");
         for outcome in explore::check_expectations(&case) {
-            checked += 1;
             if !outcome.ok {
                 failed.push(format!("{name}, {variant}: expected {}, but got {}", outcome.what, outcome.got));
             }
         }
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
-    assert!(checked > 0, "{name} has no [[expect]], so nothing was checked");
 }

@@ -126,7 +126,7 @@ impl ControlFigure {
 /// [`ControlFigure::new`]. Throws if the block is invalid.
 #[wasm_bindgen]
 pub fn link_of(source: &str, options: Vec<String>) -> Result<String, JsError> {
-    to_js(block_of(source, options).link().map(|link| link.fragment()))
+    to_js(block_of(source, options).link().map(|link| link.fragment_with_comments()))
 }
 
 /// Returns the maximum size of a document in bytes.

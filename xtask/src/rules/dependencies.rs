@@ -16,7 +16,7 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 18] = [
+const LAYERS: [Layer; 19] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
     Layer { name: "locks", dir: "crates/locks", below: &["kernel", "raft"] },
@@ -42,10 +42,11 @@ const LAYERS: [Layer; 18] = [
         below: &["kernel", "document", "scenario", "explore", "timeline"],
     },
     Layer { name: "import", dir: "crates/import", below: &["kernel", "document", "scenario"] },
+    Layer { name: "files", dir: "crates/files", below: &["document"] },
     Layer {
         name: "cli",
         dir: "crates/cli",
-        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "import"],
+        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "import", "files"],
     },
     Layer { name: "servers", dir: "crates/servers", below: &[] },
     Layer {
@@ -53,6 +54,7 @@ const LAYERS: [Layer; 18] = [
         dir: "crates/live",
         below: &[
             "kernel", "locks", "stores", "actors", "document", "scenario", "explore", "timeline", "servers",
+            "files",
         ],
     },
     Layer {

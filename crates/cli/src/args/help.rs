@@ -58,6 +58,6 @@ pub(super) fn overview() -> String {
   0  Success
   1  A finding of check, lint, search, tune or --fail-on
   2  Invalid input
-  3  No answer from search or --fail-on"
+  3  No answer from a search, check or --fail-on"
     )
 }

@@ -8,7 +8,7 @@ use anyhow::Result;
 use document::product::Snippet;
 use document::text::count;
 use document::{Document, ValueChange};
-use explore::{Fix, FixSearch, FixTable, Fixes, Purpose, RemedyLines, report};
+use explore::{Fix, FixCell, FixSearch, FixTable, Fixes, Mark, Purpose, RemedyLines, report};
 use scenario::code::code_of_remedies;
 use scenario::listing;
 
@@ -62,7 +62,9 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         out.push(&text);
         out.print()?;
     }
-    Ok(CommandOutcome::Done)
+    let own_row = table.rows.iter().take(1).flat_map(|row| row.cells.iter().flatten());
+    let is_unknown = fixes.fixes.is_empty() && Mark::leave_damage_open(own_row.map(FixCell::mark));
+    Ok(if is_unknown { CommandOutcome::Unknown } else { CommandOutcome::Done })
 }
 
 fn finished(mut search: FixSearch) -> Result<FixSearch> {

@@ -79,8 +79,8 @@ fn what_fails_is_told_and_is_exit_code_one() {
         let lines = format!("        expected {expected}\n        got      {got}");
         assert!(ran.stdout.contains(&lines), "{lines}\nis not in\n{}", ran.stdout);
     }
-    assert!(ran.stdout.contains(&format!("empty   {name} [silent]: no expectations")), "{}", ran.stdout);
-    assert!(ran.stdout.ends_with("3 run: 1 ok, 1 failed, 1 without expectations\n"), "{}", ran.stdout);
+    assert!(ran.stdout.contains(&format!("ok      {name} [silent]: no expectations")), "{}", ran.stdout);
+    assert!(ran.stdout.ends_with("3 run: 2 ok, 1 failed\n"), "{}", ran.stdout);
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn results_are_written_as_junit() {
     let cases: Vec<&str> = suite.test_cases.iter().map(|case| case.name.as_str()).collect();
     assert_eq!(cases, ["as written", "wrong", "silent"]);
     assert_eq!((suite.tests, suite.failures), (3, 1), "{xml}");
-    assert!(xml.contains("<skipped message=\"no expectations"), "{xml}");
+    assert!(!xml.contains("<skipped"), "{xml}");
     assert!(xml.contains("expected a grant to A, with token 99, got to A with token 2"), "{xml}");
 }
 
@@ -124,7 +124,7 @@ fn an_invalid_document_does_not_hide_the_results_of_others() {
             "INVALID {odd} [silent]: cannot run\n        {odd} [silent], line 19, \
              variant.silent.set.worker.B.margin: unknown worker `B`; use `A`\n"
         ),
-        "\n3 run: 1 ok, 1 failed, 1 without expectations, 3 invalid\n".to_owned(),
+        "\n3 run: 2 ok, 1 failed, 3 invalid\n".to_owned(),
     ] {
         assert!(ran.stdout.contains(&lines), "{lines}\nis not in\n{}", ran.stdout);
     }
@@ -190,9 +190,9 @@ fn linked_directories_are_checked_once() {
     symlink(elsewhere.path(), directory.path().join("linked")).expect("create a link");
     symlink(directory.path(), elsewhere.path().join("back")).expect("create a link");
     let ran = fencepost(&["check", text(directory.path())]);
-    let files: Vec<&str> = ran.stdout.lines().filter(|line| line.starts_with("ok ")).collect();
+    let files: Vec<&str> = ran.stdout.lines().filter(|line| line.starts_with("FAILED ")).collect();
     assert_eq!(files.len(), 2, "{}", ran.stdout);
-    assert!(files[1].contains("/linked/deep/b.toml: "), "{}", ran.stdout);
+    assert!(files[1].contains("/linked/deep/b.toml [wrong]: "), "{}", ran.stdout);
 }
 
 /// Tests characters that control a terminal, and one that XML does not allow.

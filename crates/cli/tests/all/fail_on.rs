@@ -32,7 +32,9 @@ fn a_run_that_cannot_settle_does_not_pass() {
 
 #[test]
 fn a_search_passes_only_if_it_has_looked_for_the_finding() {
-    check("search versioned-row --budget 20", [0, 0]);
+    check("search versioned-row --kinds clock-jump --budget 600", [0, 0]);
+    // The budget ends before each fault has had its first round.
+    check("search versioned-row --budget 20", [3, 3]);
     check("search none --budget 2", [1, 1]);
     // The search stops at a lost grant.
     check("search felix --variant memory --kinds crash --budget 200", [3, 1]);
@@ -58,5 +60,16 @@ fn only_a_search_fails_by_default() {
         let code =
             |option: &[&str]| fencepost(&line.split(' ').chain(option.to_vec()).collect::<Vec<_>>()).code;
         assert_eq!([code(&[]), code(&["--fail-on", "never"])], [Some(default), Some(0)], "{line}");
+    }
+}
+
+#[test]
+fn a_search_that_spends_its_budget_passes_only_if_it_has_covered_each_fault() {
+    for (budget, is_complete, code) in [("20", false, 3), ("600", true, 0)] {
+        let ran =
+            fencepost(&["search", "versioned-row", "--kinds", "clock-jump", "--budget", budget, "--json"]);
+        let answer: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
+        assert_eq!((&answer["end"], &answer["coverage"]["complete"]), (&"runs".into(), &is_complete.into()));
+        assert_eq!(ran.code, Some(code), "{budget}");
     }
 }

@@ -9,14 +9,17 @@ mod folders;
 
 mod check;
 mod commands;
+mod comments;
 mod compare;
 mod fail_on;
 mod files;
 mod flags;
 mod formats;
 mod import;
+mod later_damage;
 mod lint;
 mod new;
+mod outputs;
 mod released;
 mod run;
 mod schema;

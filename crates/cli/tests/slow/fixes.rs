@@ -87,7 +87,9 @@ fn a_search_without_result_says_what_it_covered() {
     let result = json(&good(&[args.as_slice(), &["--json"]].concat()));
     assert_eq!((&result["found"], &result["link"]), (&Value::Bool(false), &Value::Null));
     assert!(result["covered"]["single_faults"].as_u64().expect("a number") > 0);
-    let cut_short = json(&good(&[&args[..7], &["20", "--json"]].concat()));
+    let cut_short = fencepost(&[&args[..7], &["20", "--json"]].concat());
+    assert_eq!(cut_short.code, Some(3));
+    let cut_short = json(&cut_short.stdout);
     assert_eq!([&result, &cut_short].map(|answer| answer["coverage"]["complete"].clone()), [true, false]);
 }
 

@@ -46,6 +46,11 @@ impl Mark {
         }
     }
 
+    /// Returns true if the cells of a row show no damage, and one of them is unknown.
+    pub fn leave_damage_open(row: impl IntoIterator<Item = Self>) -> bool {
+        row.into_iter().max() == Some(Self::Unknown)
+    }
+
     /// Returns the failure for which the catalogue has remedies.
     pub(crate) fn failure(self) -> Option<Failure> {
         Failure::ALL.into_iter().find(|failure| Self::of_failure(*failure) == self)

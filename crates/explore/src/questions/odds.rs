@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::kit::claim::Claim;
 use crate::kit::outcome::Outcome;
 use crate::kit::search::{STEPS_MAX, Search};
-use crate::kit::strip::{Strip, StripSearch};
+use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{change, with_step};
 use crate::kit::vary::Vary;
@@ -48,6 +48,11 @@ impl Odds {
     /// Returns the share of values whose outcome is proven, from 0 to 1.
     pub fn proven(&self) -> f64 {
         self.mean(Strip::proven)
+    }
+
+    /// Returns false if the search has ended before it had examined each value.
+    pub fn is_complete(&self) -> bool {
+        self.strips().all(|strip| !strip.intervals().iter().any(Interval::is_unexamined))
     }
 
     /// Returns the claims of all rows, and those about the longest safe length.

@@ -32,7 +32,7 @@ impl SearchAnswer {
         } else if result.found.is_none() && !self.gets_work_done {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
                 .to_owned()
-        } else if result.found.is_none() && result.judged > 0 && !self.covered.is_complete {
+        } else if self.is_unknown() && result.judged > 0 {
             format!(
                 "Unknown: no safety violation in {}, but the search ended before it had covered each fault.",
                 runs(result.runs)

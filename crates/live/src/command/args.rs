@@ -61,6 +61,9 @@ pub(crate) struct Args {
     /// repeated
     #[arg(long, short, value_name = "FILE", value_parser = output)]
     pub(crate) output: Vec<PathBuf>,
+    /// Let the output replace an input or an existing scenario
+    #[arg(long)]
+    pub(crate) force: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

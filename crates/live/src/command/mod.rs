@@ -29,6 +29,7 @@ pub(crate) async fn live() -> Result<ExitCode> {
         Err(help) => help.exit(),
     };
     let (document, setup) = load::load(&args)?;
+    let files = report::output_files(&args, &document)?;
     let recorded = crate::run::run(&document, &load::scenario(&document)?, &setup).await?;
-    report::report(document, recorded, setup.had_faults, &args.output).map(ExitCode::from)
+    report::report(document, recorded, setup.had_faults, &files).map(ExitCode::from)
 }

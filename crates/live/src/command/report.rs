@@ -1,12 +1,13 @@
 //! Reports a recording next to the simulation of the same document.
 
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Result, anyhow};
 use document::model::Recording;
 use document::text::{count, join_words, seconds};
 use document::{Document, Dur, Value};
+use files::{OutputFile, Protected};
 use kernel::Span;
 use scenario::compare::divergence;
 use scenario::report::{Columns, json_text, markdown};
@@ -14,17 +15,33 @@ use scenario::{Event, Run, numbers, simulate};
 use timeline::Frame;
 use timeline::svg::{SvgOptions, framed_svg};
 
+use super::args::Args;
 use super::load;
 use crate::machine::secrets::tell;
 use crate::recording::{Evidence, lines};
 use crate::run::Recorded;
+
+/// Checks the files of `--output` before the run. A new recording replaces an earlier one of the same text.
+pub(super) fn output_files(args: &Args, document: &Document) -> Result<Vec<OutputFile>> {
+    let is_earlier_recording = |text: &str| {
+        let Ok(mut earlier) = Document::parse(text) else { return false };
+        earlier.at("recording").is_some()
+            && earlier.remove("recording").is_ok()
+            && earlier == *document
+            && earlier.to_toml().split_whitespace().eq(document.to_toml().split_whitespace())
+    };
+    let inputs = [&args.cacert, &args.cert, &args.key].into_iter().filter_map(Option::as_deref);
+    let inputs = inputs.chain([Path::new(&args.scenario)]).collect();
+    let protected = Protected::unless(args.force, inputs).except(&is_earlier_recording);
+    args.output.iter().map(|path| OutputFile::new(path, &protected)).collect()
+}
 
 /// Prints the comparison, writes the files, and returns the exit code.
 pub(super) fn report(
     mut document: Document,
     recorded: Recorded,
     had_faults: bool,
-    files: &[PathBuf],
+    files: &[OutputFile],
 ) -> Result<u8> {
     let Recorded { on, entries, context, duplicates, interrupted_at } = recorded;
     if let Some(at) = interrupted_at {
@@ -129,12 +146,12 @@ fn differences(recorded: &Run, simulated: &Run, out: &mut String) {
 }
 
 /// Writes a file in the format of its extension.
-fn write(file: &Path, document: &Document, run: &Run) -> Result<()> {
-    let text = match file.extension().and_then(|extension| extension.to_str()) {
+fn write(file: &OutputFile, document: &Document, run: &Run) -> Result<()> {
+    let text = match file.path().extension().and_then(|extension| extension.to_str()) {
         Some("toml") => document.to_toml(),
         Some("svg") => framed_svg(run, &SvgOptions::default(), &Frame::of(&run.focus)),
         Some("json") => json_text(run, &[], false),
         _ => markdown(run, &[]),
     };
-    std::fs::write(file, text).with_context(|| format!("cannot write {}", file.display()))
+    file.write(text.as_bytes())
 }

@@ -4,6 +4,7 @@
 
 mod api;
 mod arguments;
+mod outputs;
 #[path = "../scripts/mod.rs"]
 mod scripts;
 mod stores;

@@ -15,11 +15,11 @@ use std::fmt::Write as _;
 
 use document::limits::HORIZON_MAX;
 use document::text::TextHash;
-use document::{Change, Document, Dur, Problem, Problems};
+use document::{Change, Document, Dur, Problem, Problems, without_comments};
 use kernel::SimTime;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-use crate::stories::story;
+use crate::stories::{stories, story};
 
 /// Maximum length of a link, in bytes.
 const LENGTH_MAX: usize = 200_000;
@@ -100,6 +100,30 @@ impl Link {
         Self { text: Some(Self::essential(document).to_toml()), ..Self::default() }
     }
 
+    /// Creates a link to a document with changes, to which `variant` was applied before them. It keeps the variants, which a
+    /// control can choose.
+    pub fn to_document(changed: &Document, variant: Option<&str>) -> Self {
+        Self::to_story(changed, variant)
+            .unwrap_or_else(|| Self { text: Some(changed.to_toml()), ..Self::default() })
+    }
+
+    /// Creates a link to the run of such a document, with a selected fault.
+    pub fn to_run(changed: &Document, variant: Option<&str>, fault: Option<&str>) -> Self {
+        let link = Self::to_story(changed, variant).unwrap_or_else(|| Self::to_whole(changed));
+        Self { fault: fault.map(str::to_owned), ..link }
+    }
+
+    /// Returns a short link if the document comes from a story.
+    fn to_story(changed: &Document, variant: Option<&str>) -> Option<Self> {
+        let story = stories().iter().find(|story| story.text == changed.text())?;
+        let written = Document::parse(story.text);
+        let original = match variant {
+            Some(variant) => written.and_then(|written| written.with_variant(variant)),
+            None => written,
+        };
+        original.ok().map(|original| Self::to(story.name, variant, &original, changed))
+    }
+
     /// Returns a document without the parts that do not change the run.
     pub fn essential(document: &Document) -> Document {
         let mut document = document.clone();
@@ -134,7 +158,7 @@ impl Link {
     pub fn original(&self) -> Result<Option<Document>, String> {
         let Some(name) = &self.story else { return self.variant_of_text() };
         let story = story(name).ok_or_else(|| {
-            let hint = document::hint(name, crate::stories().iter().map(|story| story.name));
+            let hint = document::hint(name, stories().iter().map(|story| story.name));
             format!(
                 "the link refers to an unknown story `{name}`{}",
                 hint.map_or_else(String::new, |hint| format!("; {hint}"))
@@ -172,8 +196,18 @@ impl Link {
         Ok(document)
     }
 
-    /// Returns the part of the link after `#`.
+    /// Returns the part of the link after `#`. It leaves out the comments of the document, which can have host names and
+    /// lines of logs.
     pub fn fragment(&self) -> String {
+        self.fragment_of(self.text.as_deref().map(without_comments).as_deref())
+    }
+
+    /// Returns a fragment that keeps the comments, and so the numbers of the lines. Load it, but do not publish it.
+    pub fn fragment_with_comments(&self) -> String {
+        self.fragment_of(self.text.as_deref())
+    }
+
+    fn fragment_of(&self, document: Option<&str>) -> String {
         let mut out = String::new();
         let text = |at: SimTime| Dur(at.since(SimTime::ZERO)).to_string();
         let (at, view) =
@@ -186,7 +220,7 @@ impl Link {
             ("tab", self.tab.as_deref()),
             ("view", view.as_deref()),
             ("detail", self.shows_all.then_some("all")),
-            ("text", self.text.as_deref()),
+            ("text", document),
         ];
         for (name, value) in named.into_iter().filter_map(|(name, value)| Some((name, value?))) {
             let _ = write!(out, "&{name}=");

@@ -59,7 +59,9 @@ fn any_document_comes_back() {
             assert_eq!(comes_back(&link).document().as_ref(), Ok(other));
         }
         let whole = Link { text: Some(document.to_toml()), ..Link::default() };
-        assert_eq!(comes_back(&whole).document().as_ref(), Ok(document));
+        let shared = Link::parse(&whole.fragment()).expect("a valid link");
+        assert_eq!(comes_back(&shared).document().as_ref(), Ok(document));
+        assert_eq!(Link::parse(&whole.fragment_with_comments()), Ok(whole));
     }
 }
 

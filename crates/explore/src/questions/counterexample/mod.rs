@@ -68,7 +68,45 @@ pub struct Bounds {
 impl Default for Bounds {
     fn default() -> Self {
         let kinds = vec![FaultKind::Pause, FaultKind::Crash, FaultKind::Partition, FaultKind::ClockJump];
-        Self { faults: 2, kinds, budget: 10_000 }
+        Self { faults: SearchOptions::FAULTS, kinds, budget: SearchOptions::BUDGET }
+    }
+}
+
+/// Options of `fencepost search`, and of the function `search` of the npm package.
+#[derive(Clone, PartialEq, Debug)]
+pub struct SearchOptions {
+    /// Maximum number of faults in one run.
+    pub faults: usize,
+    /// `None` for the [faults of the table](CounterexampleSearch::with_faults_of_table).
+    pub kinds: Option<Vec<FaultKind>>,
+    /// Maximum number of simulations, including those that reduce the faults.
+    pub budget: u64,
+}
+
+impl Default for SearchOptions {
+    fn default() -> Self {
+        Self { faults: Self::FAULTS, kinds: None, budget: Self::BUDGET }
+    }
+}
+
+impl SearchOptions {
+    /// Default of `faults`.
+    pub const FAULTS: usize = 2;
+    /// Greatest value of `faults` that a user can choose.
+    pub const FAULTS_MAX: u64 = 8;
+    /// Default of `budget`.
+    pub const BUDGET: u64 = 10_000;
+
+    /// Starts the search.
+    ///
+    /// # Errors
+    /// If the document is invalid, or if the options allow no fault.
+    pub fn start(self, document: &Document) -> Result<CounterexampleSearch, Problems> {
+        let Self { faults, kinds, budget } = self;
+        match kinds {
+            Some(kinds) => CounterexampleSearch::new(document, Bounds { faults, kinds, budget }),
+            None => CounterexampleSearch::with_faults_of_table(document, faults, budget),
+        }
     }
 }
 

@@ -28,6 +28,18 @@ pub struct SearchAnswer {
     pub(crate) covered: Covered,
 }
 
+impl SearchAnswer {
+    /// Returns true if each single fault has had its first round of runs.
+    pub const fn has_covered_each_fault(&self) -> bool {
+        self.covered.is_complete
+    }
+
+    /// Returns true if the search has found nothing, and has not looked far enough to say that there is nothing.
+    pub const fn is_unknown(&self) -> bool {
+        self.result.found.is_none() && (self.result.judged == 0 || !self.has_covered_each_fault())
+    }
+}
+
 /// Result of a search for counterexamples.
 #[derive(Clone, Debug)]
 pub struct SearchResult {

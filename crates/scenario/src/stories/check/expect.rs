@@ -9,6 +9,7 @@ use crate::judge::verdict::Verdict;
 use crate::judge::verdict::verdict_number::{Amount, numbers};
 use crate::present::report::writes;
 use crate::present::run::Run;
+use crate::stories::check::damage;
 use crate::words::events::Event;
 use document::model::{
     Expect, ExpectAssessment, ExpectEvent, ExpectGrant, ExpectVerdict, ExpectWrite, Names,
@@ -24,11 +25,13 @@ pub struct Outcome {
     pub ok: bool,
     /// Actual value; empty if the expectation holds.
     pub got: String,
-    /// Value that contradicts an expectation for a range of values.
+    /// Value with which a run contradicts the expectation: one of its range, or a longer `duration`.
     pub counterexample: Option<ValueChange>,
     /// True if a tolerance or an expectation for a range of values holds in all runs that were tried, but
     /// is not proven for the others.
     pub is_sampled: bool,
+    /// True if the expectation is not met, because the run can neither show nor rule out damage.
+    pub is_unknown: bool,
     /// Link to a run that contradicts a required tolerance: the part of the page's address from `#` on.
     pub link: Option<String>,
 }
@@ -39,6 +42,9 @@ const CANDIDATES_MAX: usize = 3;
 /// Checks all expectations of a run's scenario. Each number of an expected verdict gives its own
 /// result. Times are compared to the millisecond. A run that stopped early always has a failed
 /// result, and so has a required tolerance, which one run cannot show.
+///
+/// Damage that the run does after its duration counts too, so this can continue the simulation. A scenario without
+/// expectations is expected to do no damage.
 pub fn check_expectations(run: &Run) -> Vec<Outcome> {
     let mut outcomes = Vec::new();
     if let Some(at) = run.stopped_at {
@@ -48,6 +54,10 @@ pub fn check_expectations(run: &Run) -> Vec<Outcome> {
     }
     let of_this_run = run.scenario.expect.iter().filter(|expect| expect.for_every.is_none());
     outcomes.extend(of_this_run.flat_map(|expect| check_one(run, expect)));
+    if run.stopped_at.is_none() {
+        damage::fail_for_later_damage(run, &mut outcomes);
+        outcomes.extend(damage::check_default(run));
+    }
     outcomes
 }
 

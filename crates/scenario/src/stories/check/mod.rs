@@ -1,6 +1,7 @@
 //! Checks documents: simulates each document and its variants, and compares the outcome with the
 //! expectations and the lesson.
 
+mod damage;
 pub mod expect;
 pub mod lint;
 
