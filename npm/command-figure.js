@@ -1,9 +1,10 @@
 // `fencepost figure` for Node, with the flags of the native program.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text as readStream } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 import { withContext } from "./errors.js";
+import { outputFile } from "./output-file.js";
 import { describeFigures, drawDocument, unknown } from "./program.js";
 import { stories } from "./stories.js";
 
@@ -18,11 +19,12 @@ const FLAGS = /** @type {const} */ ({
   files: { type: "string" },
   "files-url": { type: "string" },
   output: { type: "string", short: "o" },
+  force: { type: "boolean" },
   color: { type: "string" },
   help: { type: "boolean", short: "h" },
 });
 
-/** @typedef {{ set?: string[], svg?: boolean, help?: boolean } & Partial<Record<"seed" | "frames" | "files" | "files-url" | "output" | "color", string>>} Flags */
+/** @typedef {{ set?: string[], svg?: boolean, force?: boolean, help?: boolean } & Partial<Record<"seed" | "frames" | "files" | "files-url" | "output" | "color", string>>} Flags */
 
 /** @param {string[]} names */
 const usage = (names) => `Print a pre-rendered figure with one control
@@ -42,6 +44,7 @@ Other options:
       --files <DIR>       Write the style sheet and the script into this folder and refer to them
       --files-url <URL>   Address of that folder, as the page sees it [default: DIR]
   -o, --output <FILE>     Write to a file instead of standard output
+      --force             Let the output replace an input or an existing scenario
       --color <WHEN>      Accepted as in the native command; this one prints no colours
   -h, --help              Print help
 `;
@@ -50,7 +53,7 @@ Other options:
 export async function figureCommand(args) {
   const { options: names, files: sharedFiles } = describeFigures();
   const { flags, positionals } = parse(args, names);
-  const { help, svg = false, files, "files-url": address, output, color: _color, set = [], seed, frames, ...others } = flags;
+  const { help, svg = false, force = false, files, "files-url": address, output, color: _color, set = [], seed, frames, ...others } = flags;
   if (help) return process.stdout.write(usage(names));
   if (positionals.length !== 1) throw new Error("expected one scenario: a built-in name, a file, or `-` for standard input");
   if (address !== undefined && files === undefined) throw new Error("--files-url requires --files");
@@ -64,14 +67,22 @@ export async function figureCommand(args) {
   };
   const [scenario] = positionals;
   const document = await readScenario(scenario);
-  const drawn = withContext(scenario === "-" ? "standard input" : scenario, () => drawDocument(document, options, svg));
-  for (const warning of drawn.warnings) console.warn(`warning: ${warning}`);
+  const protection = { input: fileOf(scenario), force };
+  /** @type {(() => void)[]} */
+  const writeShared = [];
   if (files !== undefined) {
     withContext(`cannot create ${files}`, () => mkdirSync(files, { recursive: true }));
-    for (const [name, text] of sharedFiles) write(join(files, name), text);
+    for (const [name, text] of sharedFiles) {
+      const write = outputFile(join(files, name), protection);
+      writeShared.push(() => write(text));
+    }
   }
-  if (output === undefined) process.stdout.write(drawn.output);
-  else write(output, drawn.output);
+  const writeOutput = output === undefined ? undefined : outputFile(output, protection);
+  const drawn = withContext(scenario === "-" ? "standard input" : scenario, () => drawDocument(document, options, svg));
+  for (const warning of drawn.warnings) console.warn(`warning: ${warning}`);
+  for (const write of writeShared) write();
+  if (writeOutput === undefined) process.stdout.write(drawn.output);
+  else writeOutput(drawn.output);
 }
 
 /** @type {(args: string[], names: string[]) => { flags: Flags, positionals: string[] }} */
@@ -116,5 +127,9 @@ async function readScenario(argument) {
   return withContext(`cannot read ${argument}`, () => readFileSync(argument, "utf8"));
 }
 
-/** @type {(path: string, text: string) => void} */
-const write = (path, text) => withContext(`cannot write ${path}`, () => writeFileSync(path, text));
+/** Returns the file that an argument names; nothing for a story. */
+/** @param {string} argument */
+function fileOf(argument) {
+  if (argument === "-") return "/dev/stdin";
+  return stories.some(({ name }) => name === argument) ? undefined : argument;
+}

@@ -142,7 +142,7 @@ export function importLogs(inputs: ImportInput | Record<string, ImportInput>): P
 export interface SearchBounds {
   /** Maximum number of faults in one run, from 1 to 8. Default: 2. */
   faults?: number;
-  /** Kinds of fault to try. Default: `pause`, `crash`, `partition` and `clock-jump`. */
+  /** Kinds of fault to try. Default: the faults of `compare`, as in `fencepost search`. */
   kinds?: FaultKind[];
   /** Maximum number of simulations, including those that reduce the faults. Default: 10,000. */
   budget?: number;
@@ -701,7 +701,7 @@ export interface Cost {
 
 /** Result of `search`. */
 export interface SearchResult {
-  /** True if the search found faults that violate safety. */
+  /** True if the search found faults that violate safety. False says nothing unless `coverage.complete` is true. */
   found: boolean;
   /** Number of simulations. */
   runs: number;
@@ -778,7 +778,7 @@ export interface CheckedRun {
   /** Name of the variant; null for the document as written. */
   variant: string | null;
   passed: boolean;
-  /** Empty if the document expects nothing. */
+  /** A document without expectations is expected to do no damage. */
   expectations: Expectation[];
 }
 
@@ -789,9 +789,11 @@ export interface Expectation {
   passed: boolean;
   /** True if an expectation for a range of values holds for all values that were tried, but is not proven for each. */
   sampled: boolean;
+  /** True if the expectation has not passed because the run can neither show nor rule out damage. */
+  unknown?: boolean;
   /** The actual result; null if the expectation passed. */
   got: string | null;
-  /** The value that contradicts an expectation for a range of values, in the format of the option `set`. */
+  /** The value of a range, or the longer `duration`, that contradicts the expectation, in the format of the option `set`. */
   counterexample: Record<string, string> | null;
 }
 

@@ -1,5 +1,5 @@
 // A plugin for markdown-it, as in VitePress and Eleventy: draws `fencepost` blocks with a control at build time.
-import { checkOptions, Page, SHARED_FILES } from "./markdown.js";
+import { checkOptions, Page, publishedText, SHARED_FILES } from "./markdown.js";
 
 /** @import { PluginOptions } from "./plugin-options.js" */
 /** @typedef {{ type: string, info: string, content: string, map: [number, number] | null }} Token */
@@ -20,7 +20,10 @@ export default function fencepost(md, options = {}) {
     const page = new Page({ path: realPath ?? path ?? eleventy?.inputPath, includes, importsFiles: isVue }, options);
     for (const token of state.tokens.filter(({ type }) => type === "fence")) {
       const html = page.draw({ info: token.info, text: token.content, line: (token.map?.[0] ?? 0) + 1 });
-      if (html === undefined) continue;
+      if (html === undefined) {
+        token.content = publishedText({ info: token.info, text: token.content });
+        continue;
+      }
       token.type = "html_block";
       // Vue would read the figure as a template.
       token.content = isVue ? `<div v-html="${md.utils.escapeHtml(JSON.stringify(html))}"></div>\n` : html;

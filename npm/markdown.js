@@ -6,7 +6,7 @@ import { locate, placeInPage } from "./block-places.js";
 import { parseBlock } from "./block-syntax.js";
 import { cached } from "./cache.js";
 import { messageOf, withContext } from "./errors.js";
-import { drawBlock, load, unknown } from "./program.js";
+import { drawBlock, load, unknown, withoutComments } from "./program.js";
 
 /** @import { CodeBlock } from "./block-places.js" */
 /** @import { Block } from "./block-syntax.js" */
@@ -30,6 +30,14 @@ export function checkOptions(options) {
     }
   }
 }
+
+/** Tools add their own settings to the language, as in `fencepost{1,3}` and `fencepost title="A"`. */
+/** @param {string} info */
+const hasLanguage = (info) => info.trim().split(/[\s,:{[]/)[0] === LANGUAGE;
+
+/** Returns the text of a block that stays in the page, where readers can find it. A scenario loses its comments. */
+/** @type {(code: { info: string, text: string }) => string} */
+export const publishedText = ({ info, text }) => (hasLanguage(info) && parseBlock(text).isDocument ? withoutComments(text) : text);
 
 /** A Markdown page whose blocks are drawn in their order. */
 export class Page {
@@ -56,8 +64,7 @@ export class Page {
   /** Returns the HTML of a `fencepost` block with a control, and nothing for any other block. Throws for a mistake. */
   /** @param {CodeBlock} code */
   draw(code) {
-    // Tools add their own settings to the language, as in `fencepost{1,3}` and `fencepost title="A"`.
-    if (code.info.trim().split(/[\s,:{[]/)[0] !== LANGUAGE) return undefined;
+    if (!hasLanguage(code.info)) return undefined;
     const block = parseBlock(code.text);
     const mistakes = mistakesIn(block).map(({ line, message }) => `${placeInPage(this.#files, code, line)}: ${message}`);
     if (mistakes.length > 0) throw new Error(mistakes.join("\n"));

@@ -45,6 +45,19 @@ export function drawBlock({ options, source, app, includesFiles }) {
 export const drawDocument = (document, options, isSvg) =>
   answerOf(() => headless.draw_document(document, JSON.stringify(options), isSvg));
 
+/** @type {(document: string) => string} */
+export function withoutComments(document) {
+  load();
+  return headless.without_comments(document);
+}
+
+/** Returns true if a file has a scenario, valid or not. */
+/** @type {(name: string, bytes: Uint8Array) => boolean} */
+export function isScenarioFile(name, bytes) {
+  load();
+  return headless.is_scenario_file(name, bytes);
+}
+
 /** Returns an error for an unknown word, with the nearest known one. */
 /** @type {(what: string, word: string, known: string[]) => Error} */
 export function unknown(what, word, known) {

@@ -1,6 +1,6 @@
 // A plugin for remark, as in Docusaurus and Astro: draws `fencepost` blocks with a control at build time.
 import { messageOf } from "./errors.js";
-import { checkOptions, Page, SHARED_FILES } from "./markdown.js";
+import { checkOptions, Page, publishedText, SHARED_FILES } from "./markdown.js";
 
 /** @import { PluginOptions } from "./plugin-options.js" */
 /** @typedef {{ type: string, children?: Node[], lang?: string | null, value?: string, position?: { start: { line: number } } }} Node */
@@ -36,7 +36,8 @@ function replaceBlocks({ children = [] }, page, nodeOf) {
     replaceBlocks(node, page, nodeOf);
     if (node.type !== "code") continue;
     const html = page.draw({ info: node.lang ?? "", text: `${node.value}\n`, line: node.position?.start.line ?? 1 });
-    if (html !== undefined) children[nth] = nodeOf(html);
+    if (html === undefined) node.value = publishedText({ info: node.lang ?? "", text: node.value ?? "" });
+    else children[nth] = nodeOf(html);
   }
 }
 

@@ -1,14 +1,14 @@
 // Compares the package's command with the native one.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, resolve } from "node:path";
 import test from "node:test";
 import { stories } from "fencepost/stories";
 
 const NATIVE = process.env.FENCEPOST_COMMAND;
 const BIN = resolve("node_modules/.bin");
-// Another text than the built-in one, so that the native command puts the whole document into its links, too.
+// Another text than the built-in one, so that links have the whole document.
 const input = `${stories.find((story) => story.name === "kleppmann-gc-pause").document}\n# Mine\n`;
 
 const native = (line) => spawnSync(NATIVE, line.split(" "), { input, encoding: "utf8" });
@@ -37,6 +37,24 @@ test("`figure` writes the files that the native command writes", () => {
     return readdirSync(folder).map((name) => [name, readFileSync(`${folder}/${name}`, "utf8")]);
   };
   assert.deepEqual(written(command, "from-node"), written(native, "from-native"));
+});
+
+test("`figure` replaces its earlier result, and a scenario only with --force", () => {
+  const scenarios = { "kept.toml": input, "invalid.txt": "duration = " };
+  for (const [name, text] of Object.entries(scenarios)) writeFileSync(name, text, { mode: 0o600 });
+  symlinkSync("kept.toml", "link.html");
+  for (const name of ["./kept.toml", "link.html", "invalid.txt"]) {
+    for (const line of [`figure kept.toml -o ${name}`, `figure lab -o ${name}`]) {
+      const { status, stderr } = command(line);
+      assert.deepEqual([status, stderr], [2, native(line).stderr], line);
+    }
+  }
+  for (const [name, text] of Object.entries(scenarios)) assert.equal(readFileSync(name, "utf8"), text);
+  for (const line of ["figure lab -o link.html --force", "figure lab -o again.html", "figure lab -o again.html"]) {
+    assert.equal(command(line).status, 0, line);
+  }
+  assert.equal(readFileSync("kept.toml", "utf8"), readFileSync("again.html", "utf8"));
+  assert.equal(statSync("kept.toml").mode & 0o777, 0o600);
 });
 
 test("`figure` has each flag of the native command", () => {

@@ -47,6 +47,16 @@ test("other blocks stay", () => {
   assert.deepEqual(withRemark(blocks()), blocks());
 });
 
+test("no block publishes the comments of its scenario", () => {
+  const commented = `# CANARY\n${document}# CANARY`;
+  for (const block of [commented, `control = "fence"\napp = "/lab/"\n${commented}`]) {
+    for (const published of [withRemark([code(block)])[0].value, withMarkdownIt([fence(block)])[0]]) {
+      assert.ok(published.includes("unfenced") && !published.includes("CANARY"));
+    }
+  }
+  assert.equal(withRemark([code(commented, "toml")])[0].value, commented);
+});
+
 test("other tools' settings after the language change nothing", () => {
   const [figure] = withMarkdownIt([fence(BLOCK)]);
   const wrong = 'contol = "fence"\nfile\n';

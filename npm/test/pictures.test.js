@@ -5,7 +5,7 @@ import test from "node:test";
 import { figure, ScenarioError, svg } from "fencepost/core";
 import { stories } from "fencepost/stories";
 
-// Another text than the built-in one, so that the command line puts the whole document into its links, too.
+// Another text than the built-in one, so that links have the whole document.
 const first = `${stories.find((story) => story.name === "kleppmann-gc-pause").document}\n# Mine\n`;
 
 function commandLine(command, ...args) {
