@@ -133,6 +133,8 @@ pub enum WorkerNote {
     Starts {
         /// Number of starts that have passed during the previous run.
         left_out: u32,
+        /// Number of the period whose work the run does. A recording can lack it.
+        period: Option<u64>,
     },
 }
 

@@ -27,6 +27,14 @@ pub struct Schedule {
     pub items: Vec<(ProcessId, u32)>,
 }
 
+impl Schedule {
+    /// Returns the number of the first item of a period, at a store that gets this many in each.
+    pub fn first_item(period: u64, items: u32) -> u32 {
+        // Half of the range leaves room for the items of the run.
+        period.saturating_mul(items.into()).min(u64::from(u32::MAX / 2)) as u32
+    }
+}
+
 /// State of the starts.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Starts {
@@ -101,17 +109,21 @@ impl Worker {
     }
 
     pub(super) fn start_on_schedule(&mut self, now: Now, out: &mut impl Outbox<SimTypes>) {
-        out.note(WorkerNote::Starts { left_out: self.starts.left_out });
+        out.note(WorkerNote::Starts { left_out: self.starts.left_out, period: self.period() });
         self.rewind();
         self.run(now, out);
     }
 
+    /// Returns the number of the current period; `None` without a schedule.
+    fn period(&self) -> Option<u64> {
+        let every = self.config.schedule.as_ref()?.every;
+        Some(self.config.start.div_floor(every) + self.starts.number.unwrap_or(0))
+    }
+
     /// Returns the number of the first item of the current period; 0 without a schedule.
     pub(super) fn first_item(&self, store: ProcessId) -> u32 {
-        let Some(Schedule { every, items }) = &self.config.schedule else { return 0 };
-        let period = self.config.start.div_floor(*every) + self.starts.number.unwrap_or(0);
-        let items = items.iter().find(|(of, _)| *of == store).map_or(0, |(_, items)| *items);
-        // Half of the range leaves room for the items of the run.
-        period.saturating_mul(items.into()).min(u64::from(u32::MAX / 2)) as u32
+        let (Some(schedule), Some(period)) = (&self.config.schedule, self.period()) else { return 0 };
+        let items = schedule.items.iter().find(|(of, _)| *of == store).map_or(0, |(_, items)| *items);
+        Schedule::first_item(period, items)
     }
 }

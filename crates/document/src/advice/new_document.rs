@@ -188,7 +188,9 @@ impl Answers {
         let LockPart { takeover, limit, purpose, .. } = self.lock.part;
         match (self.incident.part, purpose) {
             (Incident::LongJob, _) => limit.unwrap_or(2 * takeover) * 3 / 2,
-            (_, Purpose::ScheduledJob | Purpose::SingleRun) => PERIOD - 15,
+            (_, Purpose::ScheduledJob | Purpose::SingleRun) => {
+                limit.map_or(PERIOD, |limit| limit.min(PERIOD)) - 15
+            }
             _ => limit.map_or(takeover + 15, |limit| (limit - 15).min(takeover + 15)),
         }
     }

@@ -117,6 +117,7 @@ impl Failure {
     pub fn occurs_in(self, run: &Judged) -> bool {
         match self {
             Self::Lost => run.losses > 0,
+            Self::Stuck if run.missed_periods > 0 => run.is_stuck_with_missed_periods,
             Self::Stuck => run.assessment.availability >= Availability::Stuck,
             Self::Damage | Self::NoProgress => self.is_in(run.assessment),
         }

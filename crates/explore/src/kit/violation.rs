@@ -1,8 +1,8 @@
 //! Tells a flaw of the lock or the fence from a holder that repeats its own write.
 
 use document::model::{Lock, Scenario};
-use scenario::facts::{Facts, IncidentKind, Write};
-use scenario::{Data, Judged, Topology, Trial};
+use scenario::facts::Facts;
+use scenario::{Data, Judged, Trial};
 
 use super::outcome::{Failure, violates_safety};
 use super::runner::{Runner, Step, Work};
@@ -57,9 +57,9 @@ impl Harm {
     pub(crate) const ALL: [Self; 6] =
         [Self::None, Self::NoLock, Self::LostGrant, Self::Unjudged, Self::StaleWrite, Self::Effects];
 
-    pub(crate) fn of(run: &Judged, facts: &Facts, lock: &Lock) -> Self {
+    pub(crate) fn of(run: &Judged, lock: &Lock) -> Self {
         let has_stale_write = run.verdict.corrupting + run.verdict.unlocked_accepted > 0;
-        match Violation::of(run, facts) {
+        match Violation::of(run) {
             None | Some(Violation::RepeatedWrite) if matches!(lock, Lock::None(_)) => Self::NoLock,
             None | Some(Violation::RepeatedWrite) => Self::None,
             Some(Violation::LostGrant) => Self::LostGrant,
@@ -72,16 +72,13 @@ impl Harm {
 
 impl Sought {
     /// Returns true if a run is a sought one. A repeated write is that only for [`Sought::OwnRetry`].
-    pub(crate) fn is_in(self, hit: &Hit, facts: &Facts, topology: &Topology) -> bool {
+    pub(crate) fn is_in(self, hit: &Hit) -> bool {
         match self {
             Self::AnyViolation | Self::Damage | Self::Duplicates | Self::Failure(Failure::Damage) => {
                 hit.violation == Some(Violation::Unsafe)
             }
             Self::WorstHarm => matches!(hit.harm, Harm::Unjudged | Harm::Effects),
-            Self::OwnRetry => {
-                hit.only_repeats_write()
-                    || facts.writes.iter().any(|write| facts.overwrites_own_value(write, topology))
-            }
+            Self::OwnRetry => hit.only_repeats_write(),
             Self::Failure(failure) => hit.harm >= Harm::Unjudged || failure.occurs_in(&hit.judged),
             Self::LongestIdle => false,
         }
@@ -89,10 +86,8 @@ impl Sought {
 
     pub(crate) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
         match self {
-            Self::AnyViolation | Self::WorstHarm | Self::OwnRetry | Self::LongestIdle => {
-                Violation::of(run, facts)
-            }
-            Self::Damage | Self::Failure(_) => match Violation::of(run, facts) {
+            Self::AnyViolation | Self::WorstHarm | Self::OwnRetry | Self::LongestIdle => Violation::of(run),
+            Self::Damage | Self::Failure(_) => match Violation::of(run) {
                 Some(Violation::LostGrant) => run.assessment.is_unsafe.then_some(Violation::RepeatedWrite),
                 violation => violation,
             },
@@ -121,20 +116,14 @@ impl Sought {
 }
 
 impl Violation {
-    fn of(run: &Judged, facts: &Facts) -> Option<Self> {
+    const fn of(run: &Judged) -> Option<Self> {
         if !violates_safety(run) {
             return None;
         }
         if !run.assessment.is_unsafe {
             return Some(Self::LostGrant);
         }
-        let mut damaging =
-            facts.writes.iter().enumerate().filter(|(_, write)| write.does_damage()).peekable();
-        let is_only_repeat = |(index, write): (usize, &Write)| {
-            is_repeat(facts, index, write) && !write.corrupting && !write.unlocked
-        };
-        let has_only_repeats = damaging.peek().is_some() && damaging.all(is_only_repeat);
-        if !has_only_repeats || facts.lost_writes > 0 {
+        if !run.is_only_own_retry {
             Some(Self::Unsafe)
         } else if run.verdict.lost_acks > 0 {
             Some(Self::LostGrant)
@@ -144,14 +133,9 @@ impl Violation {
     }
 
     fn of_duplicates(facts: &Facts) -> Option<Self> {
-        let duplicating =
-            facts.writes.iter().enumerate().filter(|(_, write)| write.accepted && write.duplicates > 0);
+        let duplicating = facts.writes.iter().filter(|write| write.accepted && write.duplicates > 0);
         duplicating
-            .map(
-                |(index, write)| {
-                    if is_repeat(facts, index, write) { Self::RepeatedWrite } else { Self::Unsafe }
-                },
-            )
+            .map(|write| if facts.is_own_retry(write) { Self::RepeatedWrite } else { Self::Unsafe })
             .max()
     }
 
@@ -161,29 +145,7 @@ impl Violation {
     }
 }
 
-/// Returns true if a write does damage by [repeating](is_repeat) an earlier one.
+/// Returns true if a write does damage by [repeating](Facts::is_own_retry) an earlier one.
 pub(crate) fn has_repeat(facts: &Facts) -> bool {
-    facts
-        .writes
-        .iter()
-        .enumerate()
-        .any(|(index, write)| write.does_damage() && is_repeat(facts, index, write))
-}
-
-/// Returns true if the write with this index only repeats one that its worker sent in the same pass of its program.
-pub(crate) fn is_repeat(facts: &Facts, index: usize, write: &Write) -> bool {
-    let is_same_request = |other: &&Write| {
-        other.accepted && (other.store, other.kind, other.part) == (write.store, write.kind, write.part)
-    };
-    let Some(earlier) = facts.writes[..index].iter().rfind(is_same_request) else { return false };
-    let between = earlier.sent.min(write.sent)..=earlier.sent.max(write.sent);
-    let has_begun_again = facts.incidents.iter().any(|incident| {
-        let is_start = matches!(
-            incident.what,
-            IncidentKind::Restarts { .. } | IncidentKind::Restarted | IncidentKind::Starts { .. }
-        );
-        is_start && incident.process == write.worker && between.contains(&incident.at)
-    });
-    let is_own = (earlier.worker, earlier.under) == (write.worker, write.under);
-    is_own && !has_begun_again
+    facts.writes.iter().any(|write| write.does_damage() && facts.is_own_retry(write))
 }

@@ -7,7 +7,7 @@ use document::text::{count, join_words, rounded_length};
 use scenario::Availability;
 
 use crate::kit::catalogue::SERVER_PAUSE_MAX;
-use crate::kit::labels::faults::IDEMPOTENT;
+use crate::kit::labels::faults::{retry_advice, retry_effect};
 use crate::questions::counterexample::{
     Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
@@ -23,11 +23,17 @@ impl SearchAnswer {
 
     fn finding(&self) -> String {
         let result = &self.result;
-        if self.has_only_repeated_write() {
+        if let Some(found) = result.found.as_ref().filter(|_| !self.has_flaw) {
+            let effect = if found.verdict.duplicates > 0 {
+                "the store applies both"
+            } else {
+                "the late copy replaces its newer value"
+            };
             format!(
                 "No flaw of the lock or the fence found in {}. But a holder that gets no answer in time sends its write \
-                 again, and the store applies both. {IDEMPOTENT}",
-                result.sample()
+                 again, and {effect}. {}",
+                result.sample(),
+                retry_advice(&found.verdict)
             )
         } else if result.found.is_none() && !self.gets_work_done {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
@@ -50,10 +56,10 @@ impl SearchAnswer {
         }
         if self.has_only_repeated_write() {
             notes.extend(self.result.limits());
-        } else if self.repeats_write {
+        } else if let Some(run) = &self.retry {
             notes.insert(
                 0,
-                format!("Separately, a slow store makes a holder apply its own write twice. {IDEMPOTENT}"),
+                format!("Separately, a holder's own retry {}. {}", retry_effect(run), retry_advice(run)),
             );
         }
         if self.has_flaw {

@@ -11,7 +11,7 @@ use super::marks::{CellText, OWN_RETRY, unknown};
 use super::report::set;
 use crate::kit::catalogue::{KINDS, Lengths};
 use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults::not_tried;
+use crate::kit::labels::faults::{not_tried, retry_effect};
 use crate::kit::mark::Mark;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::{CellResult, FixCell, FixColumn, FixTable, FixTableRow, Fixes, Purpose};
@@ -98,6 +98,9 @@ impl FixTable {
             fixes.failures.first().filter(|run| !run.condition.is_empty() && self.rows.len() > 1)
         {
             sentences.push(format!("The remedies are for the run in which {}.", run.condition));
+            if run.judged.is_only_own_retry {
+                sentences.push(format!("The holder's own retry then {}.", retry_effect(&run.judged.verdict)));
+            }
         }
         if fixes.written.is_some_and(|run| run.assessment.is_unsafe) {
             sentences.extend(fixes.flaw.clone());
@@ -231,7 +234,7 @@ impl FixTable {
             let cell = cell.as_ref()?;
             let value = json!({
                 "data": cell.data.name(),
-                "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage && !cell.replaces_own_value(),
+                "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage,
                 "at_risk": cell.result == CellResult::AtRisk,
                 "result": cell.result.name(),
                 "mark": cell.mark().name(),

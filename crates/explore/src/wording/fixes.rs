@@ -7,6 +7,7 @@ use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
 use super::strips::percent;
+use crate::kit::labels::faults::retry_effect;
 use crate::kit::outcome::Failure;
 use crate::kit::remedy_set::KEY_RETENTION;
 use crate::questions::fixes::goal::damage;
@@ -42,7 +43,11 @@ impl Fixes {
         match failure {
             Failure::Damage if self.has_store() => "data is damaged".to_owned(),
             Failure::Damage => "two workers work at once".to_owned(),
+            Failure::NoProgress if run.missed_periods > 0 => "a scheduled run stays undone".to_owned(),
             Failure::NoProgress => "the work does not finish".to_owned(),
+            Failure::Stuck if run.missed_periods > 0 => {
+                format!("nobody works for {}, and scheduled runs stay undone", idle(run))
+            }
             Failure::Stuck => format!("nobody works for {}", idle(run)),
             Failure::Lost => "a holder loses the lock".to_owned(),
         }
@@ -106,7 +111,7 @@ impl Fixes {
             let when = if is_later { " but run for longer" } else { "" };
             let mut clause = self.clause(run.failure, &run.judged);
             if run.origin == Origin::RepeatedWrite {
-                clause = format!("the holder sends its write again, and {clause}");
+                clause = format!("the holder's own retry {}, so {clause}", retry_effect(&run.judged.verdict));
             }
             out.push(
                 match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
@@ -250,7 +255,13 @@ impl Fixes {
         let (before, after) = (&run.judged, &fix.after);
         match run.failure {
             Failure::Damage if self.has_store() => {
-                let nouns = ["duplicates", "stale writes", "writes without the lock", "lost changes"];
+                let nouns = [
+                    "duplicates",
+                    "stale writes",
+                    "writes without the lock",
+                    "lost changes",
+                    "replaced values",
+                ];
                 let numbers = nouns.into_iter().zip(damage(before).into_iter().zip(damage(after)));
                 let numbers = numbers.filter(|(_, (before, _))| *before > 0);
                 let all: Vec<_> =
@@ -378,10 +389,15 @@ impl Fixes {
             |fix: &Fix| fix.still_breaks.iter().find(|run| run.origin == Origin::RepeatedWrite).cloned();
         let affected = self.fixes.iter().filter(|fix| repeats(fix).is_some());
         let names: Vec<String> = affected.map(|fix| phrase(&fix.remedies)).collect();
+        let run = self.fixes.iter().find_map(repeats)?;
+        let advice = if run.judged.verdict.duplicates > 0 {
+            "No lock or fence prevents that duplicate; an idempotency key or a unique key does"
+        } else {
+            "The late copy replaces its newer value. No lock or fence prevents that; a version check does"
+        };
         Some(format!(
-            "If {}, the holder gets no answer and sends its own write again. No lock or fence prevents that duplicate; \
-             an idempotency key or a unique key does. It remains with {}.",
-            self.fixes.iter().find_map(repeats)?.condition,
+            "If {}, the holder gets no answer and sends its own write again. {advice}. It remains with {}.",
+            run.condition,
             names.join("; with ")
         ))
     }

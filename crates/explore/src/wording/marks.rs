@@ -6,7 +6,8 @@ use crate::kit::labels::coverage::Covered;
 use crate::kit::mark::Mark;
 
 pub(super) const OWN_RETRY: &str = "A holder that gets no answer from its store sends its write again. No lock or fence \
-                                    tells the two copies apart; an idempotency key, a unique key or a version check does.";
+                                    tells the two copies apart; an idempotency key, a unique key or a version check does. \
+                                    A late copy can also replace the holder's newer value.";
 
 /// A cell in words, for a reader who has selected it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -7,7 +7,7 @@ use kernel::Span;
 
 use super::marks::OWN_RETRY;
 use crate::kit::catalogue::KINDS;
-use crate::kit::labels::faults::{IDEMPOTENT, limits};
+use crate::kit::labels::faults::{limits, retry_advice};
 use crate::kit::mark::Mark;
 use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Summary};
 use crate::questions::safety::Safety;
@@ -23,7 +23,7 @@ impl OtherFaultSearch {
     /// Returns the result so far in a few words, such as "A pause of 11 s breaks it".
     pub fn summary(&self) -> String {
         if let Some(found) = self.found() {
-            return if self.is_repeated_write { RETRY.to_owned() } else { found.summary() };
+            return if self.retry.is_some() { RETRY.to_owned() } else { found.summary() };
         }
         match self.cell() {
             Some((_, Mark::Damage)) if self.row.as_ref().is_some_and(|row| row.repeats_write) => {
@@ -43,7 +43,7 @@ impl OtherFaultSearch {
     pub fn details(&self) -> Vec<String> {
         if let Some(found) = self.found() {
             let repeat =
-                self.is_repeated_write.then(|| format!("The holder repeats its own write. {IDEMPOTENT}"));
+                self.retry.map(|run| format!("The holder repeats its own write. {}", retry_advice(&run)));
             return [found.sentence()].into_iter().chain(repeat).collect();
         }
         let mut details = match self.safety() {

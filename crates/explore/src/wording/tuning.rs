@@ -25,7 +25,7 @@ impl Goals {
 impl Tuning {
     /// Returns the report of `fencepost tune --json`.
     pub fn json(&self) -> Value {
-        let list = |proposals: &[Proposal]| proposals.iter().map(Proposal::json).collect::<Value>();
+        let list = |all: &[Proposal]| all.iter().map(|one| one.json(&self.before)).collect::<Value>();
         json!({
             "settings": list(&self.proposals),
             "before": self.before.json(),
@@ -46,7 +46,7 @@ impl Proposal {
         self.tolerances.hazard().or(shrinks)
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, before: &Tolerances) -> Value {
         let mut texts = by_format(&self.snippets, |snippet| &snippet.text);
         // Programs read this field also for products that have no flags.
         texts.entry("flags").or_insert_with(|| json!(""));
@@ -56,6 +56,7 @@ impl Proposal {
             "goals": self.goals.json(),
             "as": texts,
             "places": by_format(&self.snippets, |snippet| snippet.place),
+            "hazard": self.hazard(before),
         })
     }
 }

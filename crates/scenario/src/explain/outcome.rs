@@ -7,7 +7,7 @@ use crate::explain::overlaps::{first_concurrent_work, first_overlap};
 use crate::judge::assessment::{Assessor, Finding, Unsettled, UnsettledSubject};
 use crate::judge::facts::{Ending, Lease, Write, WriteKind};
 use crate::judge::verdict::verdict_number::VerdictNumber;
-use crate::judge::verdict::{Activity, Hold, LostBy, regressions, unfinished_jobs, valid_rejections};
+use crate::judge::verdict::{Activity, Hold, LostBy, Missed, regressions, unfinished_jobs, valid_rejections};
 use crate::world::topology::Group;
 
 /// Kind of case that shows a finding. It decides which steps an explanation has.
@@ -28,6 +28,8 @@ pub(crate) enum Outcome {
     FailedAttempts,
     /// No worker is left to finish the work at this store.
     Abandoned(ProcessId),
+    /// No worker completed the job in a period of its schedule.
+    MissedRun,
     /// Nothing went wrong. The subject is the holder that was nearest to it.
     Uneventful,
 }
@@ -234,6 +236,11 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
         return Some((Outcome::FailedAttempts, first_loss(assessor)?));
     }
     let store = unfinished_jobs(activity).next().map(|job| job.store).or_else(|| assessor.abandoned_store());
+    if let Some(missed) = activity.missed.first()
+        && store.is_none_or(|store| !assessor.rejects_everything(store))
+    {
+        return Some((Outcome::MissedRun, of_missed_run(activity, missed)));
+    }
     let Some(store) = store else { return Some((Outcome::FailedAttempts, first_loss(assessor)?)) };
     let mut rejections = valid_rejections(activity.facts, topology).filter(|write| write.store == store);
     if let Some(first) = rejections.next().filter(|first| !activity.is_final(first.worker))
@@ -252,6 +259,20 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
         Some(_) | None => last,
     };
     Some((Outcome::Abandoned(store), subject))
+}
+
+/// Returns the worker whose run has failed. If all skipped their turns, returns the one whose grant kept them out.
+fn of_missed_run<'a>(activity: &'a Activity<'a>, missed: &Missed) -> Subject<'a> {
+    let Missed { at, attempt, ref workers, .. } = *missed;
+    let mut holds = activity.holds.iter().filter(|hold| hold.belief.from <= at);
+    let hold = match attempt {
+        Some((worker, from)) => holds.rfind(|hold| hold.belief.worker == worker && from <= hold.belief.from),
+        None => holds.rfind(|hold| workers.contains(&hold.belief.worker)).filter(|hold| {
+            activity.facts.lease_of(hold.belief).is_some_and(|lease| lease.end(missed.due).is_none())
+        }),
+    };
+    let without_hold = Subject { at, worker: attempt.map(|(worker, _)| worker), ..Subject::default() };
+    hold.map_or(without_hold, |hold| Subject::of_hold(activity, hold, at))
 }
 
 impl<'a> Explainer<'a> {
@@ -314,7 +335,7 @@ impl<'a> Explainer<'a> {
             }
             (Outcome::StaleRejected, _) => &[N::StaleRejected],
             (Outcome::Stuck, _) => &[N::Gap],
-            (Outcome::FailedAttempts | Outcome::Abandoned(_), _) => &[N::Unfinished],
+            (Outcome::FailedAttempts | Outcome::Abandoned(_) | Outcome::MissedRun, _) => &[N::Unfinished],
             (Outcome::Lost | Outcome::StaleReplayed | Outcome::LateWrite | Outcome::Uneventful, _) => &[],
         }
     }

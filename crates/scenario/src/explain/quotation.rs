@@ -99,9 +99,9 @@ impl RunResult {
             | Finding::LateWrite => size > 0,
             // The sentence adds that the write did no harm, unless it is about the overlap of a schedule's runs.
             Finding::StaleAccepted => {
-                size > 0 && (!self.finding().spoils_data() || other.has_overlapping_runs())
+                size > 0 && (!self.finding().is_unsafe() || other.has_overlapping_runs())
             }
-            Finding::UnlockedInOrder => size > 0 && !self.finding().spoils_data(),
+            Finding::UnlockedInOrder => size > 0 && !self.finding().is_unsafe(),
             Finding::StaleRejected => size >= their_size,
             Finding::ConcurrentWork | Finding::Overlap => {
                 size > 0 && are_alike(Span::from_micros(size), Span::from_micros(their_size))

@@ -154,6 +154,7 @@ impl<'a> Trials<'a> {
                 let similar = own.longest_idle.scaled(9, 10)..=own.longest_idle.scaled(11, 10);
                 other.stays_idle == own.stays_idle && similar.contains(&other.longest_idle)
             }
+            Outcome::MissedRun => other.verdict.unfinished >= own.verdict.unfinished.div_ceil(2),
             Outcome::Uneventful => match (subject.worker, subject.ended()) {
                 (Some(worker), Some((_, ending))) if ending != Ending::Released => {
                     other.course.has_ending(worker, ending)

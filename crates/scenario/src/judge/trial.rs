@@ -32,6 +32,15 @@ pub struct Judged {
     pub ends_idle: bool,
     /// Number of locks that holders lost or gave up.
     pub losses: u64,
+    /// Number of writes that [replaced a newer value of their own worker](Facts::overwrites_own_value).
+    pub own_overwrites: u64,
+    /// True if the run has damage, and all of it comes from [writes that were sent again](Facts::is_own_retry). No lock
+    /// prevents that.
+    pub is_only_own_retry: bool,
+    /// Number of periods of a schedule in which no worker completed the job.
+    pub missed_periods: u64,
+    /// True if there are such periods, and `longest_idle` also exceeds the `takeover_goal`.
+    pub is_stuck_with_missed_periods: bool,
     /// Number of items that all stores have.
     pub items_done: u64,
     /// Number of programs that reached their end.
@@ -379,9 +388,15 @@ impl Trial {
             .stores
             .iter()
             .filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
+        let assessment = if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() };
         let judged = Judged {
             verdict: assessor.verdict,
-            assessment: if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() },
+            assessment,
+            own_overwrites: facts.own_overwrites(&self.topology).count() as u64,
+            is_only_own_retry: assessment.is_unsafe && assessor.is_only_own_retry(),
+            missed_periods: assessor.activity.missed_periods(),
+            is_stuck_with_missed_periods: !assessor.activity.missed.is_empty()
+                && assessor.longest_idle() > self.scenario.takeover_goal(),
             longest_idle: assessor.longest_idle(),
             ends_idle: assessor.ends_idle(),
             losses: assessor.losses().count() as u64,

@@ -222,7 +222,7 @@ impl Writer<'_> {
             WorkerNote::Stopped { why } => format!("stops {}", reason(why)),
             WorkerNote::Restarts { why } => format!("restarts {}", reason(why)),
             WorkerNote::Finished => "finishes".to_owned(),
-            WorkerNote::Starts { left_out } => format!("begins-run {left_out}"),
+            WorkerNote::Starts { left_out, period } => format!("begins-run {left_out} {}", optional(*period)),
         })
     }
 
@@ -533,7 +533,10 @@ impl<'a> Reader<'a> {
             "restarts" => WorkerNote::Restarts { why: values.reason() },
             "finishes" => WorkerNote::Finished,
             "begins-run" => {
-                WorkerNote::Starts { left_out: values.at_most(u32::MAX.into(), "a number") as u32 }
+                let left_out = values.at_most(u32::MAX.into(), "a number") as u32;
+                let period = if values.has_more() { values.optional() } else { None };
+                values.require(period.is_none_or(|period| period <= u32::MAX.into()), "a number of 32 bits");
+                WorkerNote::Starts { left_out, period }
             }
             _ => return lock_note(verb, &self.locks, values).map(Note::Lock),
         };

@@ -4,5 +4,6 @@ mod answers;
 mod causes;
 mod compare_and_set;
 mod judgement;
+mod missed_periods;
 mod own_overwrites;
 mod unlocked_writes;

@@ -1,4 +1,4 @@
-//! A worker's delayed write can replace its own newer value. Reports say so, but the run is not unsafe.
+//! A worker's delayed write can replace its own newer value. That damages the data, but is no flaw of the lock.
 
 use fencepost_tests::documents::untitled;
 use fencepost_tests::explained::text_of;
@@ -53,13 +53,11 @@ fn no_fence_stops_a_delayed_copy_with_the_same_token() {
         let run = delayed(store, TWO_VALUES, &[]);
         let [index] = overwrites(&run)[..] else { panic!("{store}: {}", text_of(&run)) };
         assert_eq!(run.facts.writes[index].kind, WriteKind::Item { item: 0, effects: 0 }, "{store}");
-        assert_eq!((run.assessment.data, run.assessment.is_unsafe), (Data::Intact, false), "{store}");
+        assert_eq!((run.assessment.data, run.assessment.is_unsafe), (Data::Damaged, true), "{store}");
+        let settled = run.settled();
+        assert_eq!((settled.own_overwrites, settled.is_only_own_retry), (1, true), "{store}");
         assert_eq!((run.verdict.duplicates, run.verdict.stale_accepted), (0, 0), "{store}");
-        assert_eq!(
-            (run.banner(Move::Opened).colour, run.headline.tone),
-            (Colour::Amber, Tone::Fault),
-            "{store}"
-        );
+        assert_eq!((run.banner(Move::Opened).colour, run.headline.tone), (Colour::Red, Tone::Bad), "{store}");
         assert!(run.focus.steps.iter().any(|step| step.subject == StepSubject::Write(index)), "{store}");
         assert_eq!(run.focus.faults[0].role, FaultRole::Causes, "{store}");
     }
@@ -102,8 +100,12 @@ fn a_new_pass_computes_a_newer_value_for_the_same_item() {
 
 #[test]
 fn a_stale_copy_counts_too() {
-    for (run, data) in [(after_handover(), Data::Intact), (beside_damage(), Data::Damaged)] {
-        assert_eq!((run.verdict.stale_accepted, overwrites(&run).len(), run.assessment.data), (1, 1, data));
+    for (run, is_only_own_retry) in [(after_handover(), true), (beside_damage(), false)] {
+        assert_eq!(
+            (run.verdict.stale_accepted, overwrites(&run).len(), run.assessment.data),
+            (1, 1, Data::Damaged)
+        );
+        assert_eq!(run.settled().is_only_own_retry, is_only_own_retry);
     }
 }
 

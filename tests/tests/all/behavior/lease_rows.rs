@@ -64,8 +64,12 @@ fn a_scheduled_job_skips_its_run_when_its_request_fails() {
 }
 
 #[test]
-fn a_scheduled_job_is_stuck_only_if_it_misses_a_run() {
+fn a_scheduled_job_is_stuck_only_if_the_lock_blocks_a_further_run() {
     let crash = ("fault", r#"[{ id = "c", kind = "power-off", on = "A", at = "5s" }]"#);
-    let availability = |ttl| run(SCHEDULE, &[crash, ("lock.ttl", ttl)]).assessment.availability;
-    assert_eq!(["5m", "15m"].map(availability), [Availability::Ok, Availability::Stuck]);
+    let result = |ttl| {
+        let judged = scenario::Trial::new(&run(SCHEDULE, &[crash, ("lock.ttl", ttl)]).scenario).judge();
+        assert_eq!(judged.assessment.availability, Availability::NoProgress);
+        (judged.missed_periods, judged.is_stuck_with_missed_periods)
+    };
+    assert_eq!(["5m", "15m"].map(result), [(1, false), (2, true)]);
 }

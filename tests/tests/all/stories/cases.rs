@@ -279,7 +279,14 @@ fn the_fix_improves_the_number_of_the_report_and_the_verdict_shows_it() {
                 VerdictNumber::LongestTakeover | VerdictNumber::SpuriousLosses | VerdictNumber::Unfinished
             )
         ) {
-            assert!(after.assessment.availability < before.assessment.availability, "{name}");
+            // No lease brings back the scheduled run that was killed.
+            let [was, is] = [&before, &after].map(|run| {
+                (
+                    run.assessment.availability,
+                    if run.topology.scheduled.is_empty() { 0 } else { run.verdict.unfinished },
+                )
+            });
+            assert!(is < was, "{name}");
             assert_ne!(before.headline.availability, after.headline.availability, "{name}");
         } else {
             // Rejected writes and correct reads do no damage.

@@ -28,6 +28,7 @@ fn no_golden_file_is_without_its_story() {
             "fault-effects.txt",
             "listings.txt",
             "mechanisms.txt",
+            "missed-periods.txt",
             "new-documents.txt",
             "new-systems.txt",
             "sample-notes.txt",

@@ -4,16 +4,29 @@ use document::fault_text::FaultDetails;
 use document::model::{Fault, FaultKind, Scenario};
 use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
+use scenario::Verdict;
 
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
 
-pub(crate) const IDEMPOTENT: &str = "This assumes a retry after `store_timeout`. No lock prevents it; a key that is committed with the write does.";
+const VERSIONED: &str =
+    "This assumes a retry after `store_timeout`. No lock or fence prevents it; a version check does.";
+const IDEMPOTENT: &str = "This assumes a retry after `store_timeout`. No lock prevents it; a key that is committed with the write does.";
 
-/// Returns a sentence about a fault after which a holder applies its own write twice, for an answer that is otherwise safe.
-pub(crate) fn repeated_write(fault: &NewFault) -> String {
+/// Returns what a holder's own retry does in a run, as a predicate.
+pub(crate) const fn retry_effect(run: &Verdict) -> &'static str {
+    if run.duplicates > 0 { "applies a write twice" } else { "lets a late write replace its newer value" }
+}
+
+/// Returns the sentence about what prevents the damage of a holder's own retry in a run.
+pub(crate) const fn retry_advice(run: &Verdict) -> &'static str {
+    if run.duplicates > 0 { IDEMPOTENT } else { VERSIONED }
+}
+
+/// Returns a sentence about a fault after which a holder's own retry does damage.
+pub(crate) fn repeated_write(fault: &NewFault, run: &Verdict) -> String {
     let (clause, size) = (clause(fault, Role::Other), size(fault));
-    format!("One exception: the holder can apply its own write twice, for example if {clause}{size}.")
+    format!("The holder's own retry {}, for example if {clause}{size}.", retry_effect(run))
 }
 
 /// Returns the name of a fault: "A's pause".

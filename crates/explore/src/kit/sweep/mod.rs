@@ -321,10 +321,9 @@ impl Sweep {
             trial.settle_early()
         };
         let (scenario, role) = (&self.survey.scenario, self.record.faults[case.fault].entry.role);
-        let (violation, harm) =
-            (self.sought.violation(&judged, &facts), Harm::of(&judged, &facts, &scenario.lock));
+        let (violation, harm) = (self.sought.violation(&judged, &facts), Harm::of(&judged, &scenario.lock));
         let hit = Hit { fault, role, at: case.at, judged, violation, harm, has_repeat: has_repeat(&facts) };
-        let fails = self.sought.is_in(&hit, &facts, trial.topology());
+        let fails = self.sought.is_in(&hit);
         self.work = self.work.plus(Work::of_run(judged.steps));
         self.record.add(case.fault, &hit, &trial.steps_reached(), scenario);
         let side = Side::of(&judged, &facts, fails);

@@ -34,7 +34,7 @@ use document::model::FaultKind;
 use document::text::{exact_time, join_words, rounded_length};
 use document::{Document, FaultKey, Path, Problems};
 use kernel::{SimTime, Span};
-use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
+use scenario::{Availability, Data, Trial, Unsettled, Verdict, simulate, topology};
 
 use self::part::{Part, Placed, Space, Task, Tried};
 use self::plan::Plan;
@@ -154,8 +154,8 @@ pub struct CounterexampleSearch {
     /// Faults to reduce in the next round, and the latest ones that have had their round.
     to_reduce: Option<Shrinking>,
     reduced: Option<Shrinking>,
-    /// True if a run has shown damage from a repeated write.
-    repeats_write: bool,
+    /// Verdict of the first run that has shown damage from a repeated write.
+    retry: Option<Verdict>,
     /// Number of runs with a violation that is not sought.
     other_violations: u64,
     covered: Coverage,
@@ -254,7 +254,7 @@ impl CounterexampleSearch {
             takeover: Span::ZERO,
             to_reduce: None,
             reduced: None,
-            repeats_write: false,
+            retry: None,
             other_violations: 0,
             covered: Coverage::default(),
             judged: 0,
@@ -325,7 +325,8 @@ impl CounterexampleSearch {
         SearchAnswer {
             instruction: shown.and_then(|(document, scenario)| instruction(document, &simulate(&scenario))),
             has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
-            repeats_write: search.repeats_write,
+            repeats_write: search.retry.is_some(),
+            retry: search.retry,
             gets_work_done: search.space.survey.gets_work_done,
             covered: search.swept(),
             limits: self
@@ -430,7 +431,10 @@ impl CounterexampleSearch {
                     self.plan.consider(run.faults, &run.verdict);
                     continue;
                 };
-                self.repeats_write |= violation == Violation::RepeatedWrite;
+                // A lost grant ranks above the damage of a retry in the same run.
+                if run.assessment.is_unsafe && violation != Violation::Unsafe {
+                    self.retry.get_or_insert(run.verdict);
+                }
                 if self.found().is_none_or(|known| known.goal < violation)
                     && let Ok((document, ids)) = self.space.with_faults(&run.faults)
                 {

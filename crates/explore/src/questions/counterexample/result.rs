@@ -18,10 +18,13 @@ pub struct SearchAnswer {
     pub instruction: Option<String>,
     /// True if these faults show a flaw of the lock or the fence, and not only a repeated write.
     pub has_flaw: bool,
-    /// True if some run has damage because a holder repeats its own write.
+    /// True if some run has damage because a holder repeats its own write: both copies take effect, or the late one replaces a
+    /// newer value.
     pub repeats_write: bool,
     /// False if the program gets no work done even without a fault.
     pub gets_work_done: bool,
+    /// Verdict of the first run with a repeated write.
+    pub(crate) retry: Option<Verdict>,
     /// Sentences about what the search has not tried, and what the model leaves out.
     pub(crate) limits: Option<String>,
     /// The single faults.

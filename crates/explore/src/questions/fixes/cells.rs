@@ -43,8 +43,11 @@ impl Columns {
         let common = system::common_columns(&subject.scenario);
         let mut own_faults = document.scenario().map(|scenario| scenario.fault).unwrap_or_default();
         own_faults.retain(Fault::enabled);
+        let is_own_retry =
+            goal.map(|goal| goal.run.judged).or(subject.written).is_some_and(|run| run.is_only_own_retry);
         let of_kind = match (subject.exposed_in, &own_faults[..]) {
             (Some(column), _) if common.contains(&column) => Some(column),
+            (_, [_]) if is_own_retry && common.contains(&FixColumn::OwnRetry) => Some(FixColumn::OwnRetry),
             (_, [only]) => LockFault::of_fault(only, &subject.scenario).map(FixColumn::Fault),
             _ => None,
         };

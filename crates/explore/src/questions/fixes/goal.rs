@@ -135,6 +135,10 @@ pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
                 .chain(Failure::ALL[1..3].iter().copied().filter(is_shown))
                 .collect()
         }
+        // The runs that a schedule misses behind a stuck lock have the remedies of that.
+        (Some(Failure::NoProgress), _) if written.is_stuck_with_missed_periods => {
+            std::iter::once(Failure::Stuck).chain(varied.filter(|worse| *worse == Failure::Damage)).collect()
+        }
         (Some(own), Some(Failure::Damage)) if subject.is_chosen => vec![Failure::Damage, own],
         (Some(own), Some(worse)) if worse < own => vec![own, worse],
         (own, varied) => own.or(varied).into_iter().collect(),
@@ -143,7 +147,9 @@ pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
 
 /// Finds a run with a failure: the scenario as written if it has it.
 pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> Step<Option<Goal>> {
-    if subject.written.is_some_and(|written| failure.is_in(written.assessment)) {
+    let is_behind_schedule = |run: Judged| failure == Failure::Stuck && run.is_stuck_with_missed_periods;
+    if subject.written.is_some_and(|written| failure.is_in(written.assessment) || is_behind_schedule(written))
+    {
         return goal_of(runner, subject, failure, None);
     }
     let varied = subject.ranges.iter().find_map(|range| Some((range, *range.failing(failure, 1).first()?)));
@@ -257,12 +263,18 @@ fn tolerated(
 }
 
 /// Returns the numbers that measure the damage of a run.
-pub(crate) fn damage(run: &Judged) -> [u64; 4] {
+pub(crate) fn damage(run: &Judged) -> [u64; 5] {
     let verdict = run.verdict;
     match run.assessment.data {
-        _ if !run.assessment.is_unsafe => [0; 4],
-        Data::NotModelled => [verdict.concurrent_work.as_micros().max(1), 0, 0, 0],
-        _ => [verdict.duplicates, verdict.corrupting, verdict.unlocked_accepted, verdict.lost_acks],
+        _ if !run.assessment.is_unsafe => [0; 5],
+        Data::NotModelled => [verdict.concurrent_work.as_micros().max(1), 0, 0, 0, 0],
+        _ => [
+            verdict.duplicates,
+            verdict.corrupting,
+            verdict.unlocked_accepted,
+            verdict.lost_acks,
+            run.own_overwrites,
+        ],
     }
 }
 
@@ -270,12 +282,15 @@ fn adds_damage(before: &Judged, after: &Judged) -> bool {
     damage(after).iter().zip(damage(before)).any(|(after, before)| *after > before)
 }
 
-/// Returns true if a change adds no damage, and leaves no work undone that was done before.
+/// Returns true if a change adds no damage, and leaves no work undone that was done before. On a schedule, nobody repeats a
+/// run whose stale write was stopped, so that can be the price of intact data.
 pub(super) fn is_no_worse(before: &Judged, after: &Judged) -> bool {
     let stalls = |run: &Judged| Failure::NoProgress.is_in(run.assessment);
+    let does_as_much =
+        after.verdict.unfinished <= before.verdict.unfinished && (stalls(before) || !stalls(after));
+    let is_price = before.assessment.is_unsafe && !after.assessment.is_unsafe && after.missed_periods > 0;
     !adds_damage(before, after)
-        && after.verdict.unfinished <= before.verdict.unfinished
-        && (stalls(before) || !stalls(after))
+        && (does_as_much || is_price)
         && (before.items_done == 0 || after.items_done > 0)
 }
 
@@ -286,6 +301,7 @@ pub(super) fn works_as_before(before: &Judged, after: &Judged) -> bool {
     let resolves_conflict =
         before.assessment.is_unsafe && after.programs_finished >= before.programs_finished.max(1);
     is_no_worse(before, after)
+        && after.missed_periods <= before.missed_periods
         && (after.losses == 0 || finishes || resolves_conflict)
         && (after.verdict.valid_rejected <= before.verdict.valid_rejected || before.assessment.is_unsafe)
 }

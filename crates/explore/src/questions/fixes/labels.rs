@@ -10,7 +10,7 @@ use super::FixColumn;
 use super::goal::Subject;
 use crate::kit::catalogue::Role;
 use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults::{self, IDEMPOTENT, noun};
+use crate::kit::labels::faults::{self, noun};
 use crate::kit::sweep::Hit;
 use crate::kit::violation::Harm;
 use crate::questions::locks::Shown;
@@ -83,7 +83,11 @@ pub(super) fn left_out(subject: &Subject, run: &Judged, row: &[(FixColumn, Shown
     if let Some(covered) = Covered::together(row.iter().map(|(_, shown)| &shown.covered)) {
         let runs = || row.iter().filter_map(|(_, shown)| shown.added.as_ref());
         if let Some(repeat) = runs().find(|hit| hit.only_repeats_write()) {
-            out.push(format!("{} {IDEMPOTENT}", faults::repeated_write(&repeat.fault)));
+            out.push(format!(
+                "{} {}",
+                faults::repeated_write(&repeat.fault, &repeat.judged.verdict),
+                faults::retry_advice(&repeat.judged.verdict)
+            ));
         }
         if let Some(Hit { fault, .. }) = runs().find(|hit| hit.harm == Harm::LostGrant) {
             let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));

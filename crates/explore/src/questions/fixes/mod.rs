@@ -166,8 +166,7 @@ impl Fixes {
             let removes =
                 Claim::new(Scope::of(Varied::Nothing), Statement::Never(run.failure), Basis::Example);
             claims.extend(fix.removes.then(|| removes.about(&fix.changes).about(&run.changes)));
-            let limits =
-                fix.still_breaks.iter().filter(|run| !run.replaces_own_value()).map(|run| &run.claim);
+            let limits = fix.still_breaks.iter().map(|run| &run.claim);
             claims.extend(fix.claims.iter().chain(limits).map(|claim| claim.clone().about(&fix.changes)));
         }
         claims
@@ -329,11 +328,6 @@ impl FailedRun {
     ) -> Self {
         let claim = Claim::example(failure, changes.clone());
         Self { failure, condition, changes, judged, tolerated: None, origin, claim }
-    }
-
-    /// Returns true if a worker's late write replaces its newer one. No assessment counts that, so no claim can state it.
-    pub(crate) fn replaces_own_value(&self) -> bool {
-        self.origin == Origin::RepeatedWrite && !self.judged.assessment.is_unsafe
     }
 
     const fn varies_own_fault(&self) -> bool {

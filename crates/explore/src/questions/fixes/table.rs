@@ -185,8 +185,9 @@ impl FixCell {
         }
     }
 
+    /// Returns true if all damage in the cell's run is a late write that replaces its worker's newer one.
     pub(crate) fn replaces_own_value(&self) -> bool {
-        self.failed.as_ref().is_some_and(FailedRun::replaces_own_value)
+        self.judged.is_some_and(|run| run.is_only_own_retry && run.verdict.duplicates == 0)
     }
 
     pub(super) fn of_failed(run: FailedRun) -> Self {
@@ -197,6 +198,7 @@ impl FixCell {
             changes: Some(run.changes.clone()),
             judged: Some(run.judged),
             failed: Some(run.clone()),
+            least_mark: if run.judged.missed_periods > 0 { Mark::NotDone } else { Mark::NoneFound },
             ..Self::untried(run.failure)
         }
     }

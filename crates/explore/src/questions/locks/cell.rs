@@ -165,8 +165,9 @@ impl Cell {
         !self.is_unsafe() && self.data <= Data::NotModelled && !self.is_at_risk
     }
 
-    /// Returns a sentence about a fault that makes a holder apply its own write twice, which no cell counts.
-    pub(crate) fn repeated_write(&self) -> Option<&str> {
+    /// Returns a sentence about a fault after which a holder's own retry damages the data. No lock prevents
+    /// that, so the other results of the cell leave it out.
+    pub fn repeated_write(&self) -> Option<&str> {
         self.found.repeated_write.as_deref()
     }
 

@@ -7,8 +7,9 @@ use kernel::Span;
 use scenario::{Data, Trial};
 
 use super::{LockFault, LockRow};
-use crate::kit::catalogue::{Entry, Lengths};
+use crate::kit::catalogue::{Entry, Lengths, Role};
 use crate::kit::labels::coverage::Covered;
+use crate::kit::new_fault::Form;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
 use crate::kit::violation::{Harm, Sought, has_repeat};
@@ -38,6 +39,23 @@ pub(super) fn pauses_of_workers(
 ) -> Step<Arc<Record>> {
     let faults = || LockFault::Pause.faults(survey, row.is_own()).into_iter().filter(pauses_worker).collect();
     runner.sweep(survey, &|| Query::new(faults(), sought, Budget::FIRST_ROUND))
+}
+
+/// Keeps a store's answer from a worker until it sends its write again, until that does damage.
+pub(super) fn own_retries(runner: &mut Runner, survey: &Arc<Survey>) -> Step<Arc<Record>> {
+    let delays_answer = |entry: &Entry| {
+        matches!(
+            (entry.role, entry.fault.form),
+            (Role::Store, Form::Pause | Form::Partition(_) | Form::Crash)
+                | (_, Form::LateMessage("stores", _))
+        )
+    };
+    runner.sweep(survey, &|| {
+        let mut faults = survey.chosen(&delays_answer);
+        // A slow store is the usual cause.
+        kernel::order::by_key(&mut faults, |entry| entry.role != Role::Store);
+        Query::new(faults, Sought::OwnRetry, Budget::FIRST_ROUND)
+    })
 }
 
 /// The records of a column's sweeps.
@@ -111,7 +129,7 @@ pub(super) fn shorten(runner: &mut Runner, survey: &Survey, hit: &mut Hit) -> St
         let fault = hit.fault.resized(usual);
         let scenario = fault.alone_in(&survey.calm, hit.at)?.0.scenario().ok()?;
         let (judged, facts) = Trial::new(&scenario).settle_with_facts();
-        let harm = Harm::of(&judged, &facts, &scenario.lock);
+        let harm = Harm::of(&judged, &scenario.lock);
         Some((
             Hit { fault, judged, harm, has_repeat: has_repeat(&facts), ..hit.clone() },
             Work::of_run(judged.steps),

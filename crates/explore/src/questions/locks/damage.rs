@@ -8,10 +8,10 @@ use kernel::Span;
 use scenario::{Data, Judged};
 
 use super::cell::never_damaged;
-use super::column::{Column, pauses_of_workers, shorten, survey};
+use super::column::{Column, own_retries, pauses_of_workers, shorten, survey};
 use super::search::{claimed_starts, idle_times};
 use super::{LockFault, LockRow, LockTable};
-use crate::kit::catalogue::{Entry, Role};
+use crate::kit::catalogue::Entry;
 use crate::kit::claim::Claim;
 use crate::kit::labels::coverage::Covered;
 use crate::kit::labels::faults;
@@ -151,26 +151,10 @@ impl OwnLock {
     /// Keeps a store's answer from a worker until it sends its write again. Returns a run in which that does damage, or else
     /// the worst other one.
     pub(crate) fn under_own_retry(&self, runner: &mut Runner) -> Step<Option<Shown>> {
-        let delays_answer = |entry: &Entry| {
-            matches!(
-                (entry.role, entry.fault.form),
-                (Role::Store, Form::Pause | Form::Partition(_) | Form::Crash)
-                    | (_, Form::LateMessage("stores", _))
-            )
-        };
         let survey = &self.survey;
-        let query = || {
-            let mut faults = survey.chosen(&delays_answer);
-            // A slow store is the usual cause.
-            kernel::order::by_key(&mut faults, |entry| entry.role != Role::Store);
-            Query::new(faults, Sought::OwnRetry, Budget::FIRST_ROUND)
-        };
-        let record = runner.sweep(survey, &query)?;
+        let record = own_retries(runner, survey)?;
         let Some(mut hit) = record.found.clone().or_else(|| record.worst.clone()) else { return Ok(None) };
-        // Only the sweep knows if a run replaces a newer value.
-        if record.found.is_none() || hit.only_repeats_write() {
-            shorten(runner, survey, &mut hit)?;
-        }
+        shorten(runner, survey, &mut hit)?;
         let shown = self.shown(&hit, Record::covered_by(&[&record], &survey.scenario));
         Ok(Some(match &record.found {
             Some(_) => Shown { mark: Mark::Damage, is_own_retry: true, ..shown },

@@ -79,7 +79,7 @@ pub(super) struct Found {
     /// First and last start of the fault.
     pub(super) starts: Steps,
     pub(super) runs: u64,
-    /// Sentence about a fault after which a holder of the user's own lock applies its write twice.
+    /// Sentence about a fault after which a holder's own retry does damage.
     pub(super) repeated_write: Option<String>,
     /// `None` in a state that an earlier release has saved.
     pub(super) covered: Option<Covered>,

@@ -113,6 +113,12 @@ impl LockTable {
         for (name, scenario, preset) in presets {
             rows.push(LockRow::of_preset(name, &scenario, preset, &setup)?);
         }
+        // No lock changes what a retry does, so one row stands for all.
+        let does_job =
+            |row: &&mut LockRow| row.problem.is_none() && row.token != Token::Missing && !row.has_no_lock();
+        if let Some(row) = rows.iter_mut().find(does_job) {
+            row.with_retries = row.retrying_like(document);
+        }
         if let Some(place) = locks.iter().position(|name| *name == Self::OWN) {
             let row = own::row(document, &setup, fence)?;
             if rows.is_empty() {

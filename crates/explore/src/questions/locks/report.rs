@@ -57,6 +57,11 @@ impl<'a> LockReport<'a> {
         self.rows().filter(|(row, _)| row.is_own()).chain(self.rows().filter(|(row, _)| !row.is_own()))
     }
 
+    /// Returns a sentence about the damage that a holder's own retry does with any lock.
+    pub(crate) fn own_retry(self) -> Option<&'a str> {
+        self.shown_rows().flat_map(|(_, cells)| cells).flatten().find_map(Cell::repeated_write)
+    }
+
     /// Returns the row that the advice is about, and its cells. That is the user's own row if it has a store.
     fn advised(self) -> Option<(&'a LockRow, &'a [Option<Cell>])> {
         let own = self.rows().find(|(row, _)| row.is_own() && !row.preset.store.is_empty());

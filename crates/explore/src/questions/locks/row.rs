@@ -6,6 +6,7 @@ use document::remedies::{RemedyKind, has_no_token};
 use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
 use kernel::Span;
 
+use super::setup::holder;
 use super::{CellSearch, LockFault, LockSetup, LockTable};
 use crate::kit::added_fault::without_repeats;
 use crate::kit::new_fault::{table, text};
@@ -45,6 +46,8 @@ pub struct LockRow {
     pub(crate) fault: Span,
     /// True if the user's scenario has got a second worker.
     pub(crate) has_added_rival: bool,
+    /// The workers of a preset never send a write again. One such row also tries the user's retry, with this document.
+    pub(super) with_retries: Option<Document>,
 }
 
 /// Gives the lock of a preset a lease, and the settings that its documentation demands.
@@ -127,6 +130,7 @@ impl LockRow {
             job: setup.job,
             fault: setup.fault,
             has_added_rival: false,
+            with_retries: None,
         }
     }
 
@@ -162,6 +166,19 @@ impl LockRow {
     /// Returns true for the row with the user's own lock and program.
     pub fn is_own(&self) -> bool {
         self.lock == LockTable::OWN
+    }
+
+    /// Returns the document of a preset in which the workers repeat their writes as the user's holder does, if it does.
+    pub(super) fn retrying_like(&self, user: &Document) -> Option<Document> {
+        let stated = user.scenario().ok()?;
+        let holder = holder(user, &stated)
+            .ok()
+            .filter(|holder| !holder.jobs().is_empty() && holder.repeats_writes())?;
+        let mut document = self.document.clone();
+        document
+            .set_value(&Path::worker("A", WorkerKey::STORE_TIMEOUT), text(Dur(holder.store_timeout())))
+            .ok()?;
+        Some(document)
     }
 
     /// Returns the document in which no worker repeats its own write, which no lock would prevent.

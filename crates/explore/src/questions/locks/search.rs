@@ -6,7 +6,7 @@ use kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::cell::{document_of, usual_size};
-use super::column::{Column, survey};
+use super::column::{Column, own_retries, shorten, survey};
 use super::found::{Badness, Found, Sample, rounded_up};
 use super::{Cell, LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Role};
@@ -104,6 +104,14 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
             None => is_other_fault = true,
         }
     }
+    let mut repeat = column.repeat.clone();
+    if let Some(document) = row.with_retries.as_ref().filter(|_| fault == LockFault::Pause)
+        && let Some(retrying) = runner
+            .survey(&|| super::column::survey(&LockRow { document: document.clone(), ..row.clone() }))?
+    {
+        repeat = own_retries(runner, &retrying)?.found.clone();
+        repeat.iter_mut().try_for_each(|hit| shorten(runner, &retrying, hit))?;
+    }
     let sample = |hit: &Hit| Sample {
         fault: hit.fault.clone(),
         role: hit.role,
@@ -125,7 +133,7 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         gets_work_done: survey.gets_work_done,
         starts,
         runs: idle.runs() + column.covered.runs,
-        repeated_write: column.repeat.as_ref().map(|hit| faults::repeated_write(&hit.fault)),
+        repeated_write: repeat.map(|hit| faults::repeated_write(&hit.fault, &hit.judged.verdict)),
         covered: Some(column.covered.clone()),
     };
     if worst.harm < Harm::Unjudged {

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use document::model::Scenario;
 use document::{Document, Problems};
+use scenario::Verdict;
 use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
@@ -83,8 +84,8 @@ pub struct OtherFaultSearch {
     /// All cells.
     pub(crate) row: Option<Summary>,
     found: Option<(FixColumn, BreakingRun)>,
-    /// True if that run shows no flaw of the lock, but only a holder that repeats its own write.
-    pub(crate) is_repeated_write: bool,
+    /// Verdict of that run, if it shows no flaw of the lock, but only a holder that repeats its own write.
+    pub(crate) retry: Option<Verdict>,
 }
 
 impl OtherFaultSearch {
@@ -102,7 +103,7 @@ impl OtherFaultSearch {
             singles: None,
             row: None,
             found: None,
-            is_repeated_write: false,
+            retry: None,
         })
     }
 
@@ -149,7 +150,7 @@ impl OtherFaultSearch {
             if let Some(next) = self.step() {
                 self.stage = next;
             }
-            self.is_repeated_write = self.found().is_some_and(|found| only_repeats_write(&found.document));
+            self.retry = self.found().and_then(|found| only_retry(&found.document));
         }
         if self.is_over() {
             snapshots::forget();
@@ -279,8 +280,8 @@ impl OtherFaultSearch {
     }
 }
 
-/// Returns true if all damage comes from a holder that sends its own write again. Takes one simulation.
-fn only_repeats_write(run: &Document) -> bool {
-    run.scenario()
-        .is_ok_and(|scenario| Sought::AnyViolation.settle(&scenario).1 == Some(Violation::RepeatedWrite))
+/// Returns the verdict of a run if all its damage comes from a holder that sends its own write again. Takes one simulation.
+fn only_retry(run: &Document) -> Option<Verdict> {
+    let (judged, violation) = Sought::AnyViolation.settle(&run.scenario().ok()?);
+    (violation == Some(Violation::RepeatedWrite)).then_some(judged.verdict)
 }

@@ -4,8 +4,6 @@ use kernel::{ProcessId, Span};
 use scenario::Run;
 use scenario::facts::{Ending, EntryKind, IncidentKind, Lease, Write};
 
-use crate::kit::violation::is_repeat;
-
 /// The reason for a second charge.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) enum Defeat {
@@ -28,7 +26,7 @@ impl Defeat {
         let duplicates =
             facts.writes.iter().enumerate().filter(|(_, write)| write.accepted && write.duplicates > 0);
         // A worker that wakes up late can also repeat its own write. The clash of two workers comes first.
-        let (place, second) = duplicates.min_by_key(|(place, write)| is_repeat(facts, *place, write))?;
+        let (place, second) = duplicates.min_by_key(|(_, write)| facts.is_own_retry(write))?;
         let is_same_charge =
             |write: &&Write| write.accepted && (write.store, write.kind) == (second.store, second.kind);
         let first = facts.writes[..place].iter().rfind(is_same_charge)?;
@@ -38,7 +36,7 @@ impl Defeat {
         {
             return Some(Self::KeyForgotten);
         }
-        if is_repeat(facts, place, second) {
+        if facts.is_own_retry(second) {
             return Some(Self::SentAgain { worker: second.worker });
         }
         let lease_of = |write: &Write| {

@@ -9,7 +9,7 @@ use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
 use crate::kit::mark::Mark;
 use crate::questions::fixes::labels::joined;
-use crate::questions::locks::{Adjustment, Cell, LockFault, LockReport, LockRow, LockTable, Standing};
+use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
 
 impl LockReport<'_> {
     /// Returns what holds for all locks, how they differ, what was not tried, and advice.
@@ -49,10 +49,13 @@ impl LockReport<'_> {
             };
             return vec![self.with_lint_errors(only.to_owned())];
         }
-        let (first, mut clauses) = (standing.first_sentence(self.table.setup.has_presets), Vec::new());
+        let retry = self.own_retry();
+        let except = if retry.is_some() { ", except for the holder's own retry" } else { "" };
+        let (first, mut clauses) =
+            (standing.first_sentence(self.table.setup.has_presets, except), Vec::new());
         if self.table.setup.has_presets && (1..self.faults.len()).contains(&common.len()) && !best.is_empty()
         {
-            clauses.push(format!("{} safe under the other faults", subject(best, "stays", "stay")));
+            clauses.push(format!("{} safe under the other faults{except}", subject(best, "stays", "stay")));
         }
         clauses.extend(standing.weaker_clauses());
         for same in stalled.chunk_by(|(_, faults), (_, next)| faults == next) {
@@ -76,8 +79,12 @@ impl LockReport<'_> {
         let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
         let untried = scenarios.find_map(|scenario| not_tried(&scenario));
         let condition = self.table.rows.iter().find(|row| row.is_own()).and_then(LockRow::condition);
-        let sentences =
-            [Some(first + "."), second, untried, condition, self.differences(), Some(self.advice(&standing))];
+        // Damage that a check at the store has to prevent comes first.
+        let advice = match retry.filter(|_| common.is_empty() || self.loses_only_grants()) {
+            Some(retry) => format!("{} {retry}", self.advice(&standing)),
+            None => self.advice(&standing),
+        };
+        let sentences = [Some(first + "."), second, untried, condition, self.differences(), Some(advice)];
         sentences.into_iter().flatten().collect()
     }
 
@@ -116,17 +123,13 @@ impl LockReport<'_> {
             return "Those runs do not settle, so open them to see what is still under way.".to_owned();
         }
         let has_presets = self.table.setup.has_presets;
-        let with_exception = |advice: &str| match self.cells.iter().flatten().find_map(Cell::repeated_write) {
-            Some(exception) => format!("{advice} {exception}"),
-            None => advice.to_owned(),
-        };
         if common.is_empty() && !best.is_empty() {
             return match (best.len(), best.iter().any(|row| row.is_own())) {
-                (1, true) => self.with_lint_errors(with_exception(&self.with_stops("Keep your lock."))),
-                (1, false) => with_exception(&format!("Choose {}.", name(best[0]))),
-                _ => self.with_lint_errors(with_exception(
-                    "Among the safe ones, choose by the time in which nobody works.",
-                )),
+                (1, true) => self.with_lint_errors(self.with_stops("Keep your lock.")),
+                (1, false) => format!("Choose {}.", name(best[0])),
+                _ => self.with_lint_errors(
+                    "Among the safe ones, choose by the time in which nobody works.".to_owned(),
+                ),
             };
         }
         if common.is_empty() && standing.weaker.is_empty() && standing.broken.is_empty() {
@@ -136,7 +139,7 @@ impl LockReport<'_> {
         }
         if self.loses_only_grants() {
             let advice = "The lock can be granted twice, but the store's check kept the data intact.";
-            return self.with_lint_errors(with_exception(&self.with_stops(advice)));
+            return self.with_lint_errors(self.with_stops(advice));
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
         let Some(protection) = self.protection() else {
@@ -193,7 +196,8 @@ impl LockRow {
 }
 
 impl Standing<'_> {
-    fn first_sentence(&self, has_presets: bool) -> String {
+    /// `except` limits a statement that no run did damage.
+    fn first_sentence(&self, has_presets: bool, except: &str) -> String {
         if !self.common.is_empty() {
             let result = if self.is_damage_common { "damages the data" } else { "is unsafe" };
             let locks = match (has_presets, self.unfit.is_empty()) {
@@ -203,15 +207,18 @@ impl Standing<'_> {
             };
             format!("{} {result} with {locks}", capitalised(&either(&self.common)))
         } else if self.is_open() {
-            "No run did damage, but some have no result".to_owned()
+            format!("No run did damage{except}, but some have no result")
         } else if self.best.is_empty() && self.weaker.is_empty() && self.broken.is_empty() {
-            "No run did damage, but the job is not always done".to_owned()
+            format!("No run did damage{except}, but the job is not always done")
         } else if self.best.is_empty() && !self.unjudged.is_empty() {
             "None of these locks was shown to be safe under all faults".to_owned()
         } else if self.best.is_empty() {
             "None of these locks stays safe under all faults".to_owned()
         } else {
-            sentence_case(&format!("{} safe under all faults tried", subject(&self.best, "stays", "stay")))
+            sentence_case(&format!(
+                "{} safe under all faults tried{except}",
+                subject(&self.best, "stays", "stay")
+            ))
         }
     }
 

@@ -128,6 +128,7 @@ impl LockReport<'_> {
         let setup = &self.table.setup;
         json!({
             "conclusion": self.conclusion(),
+            "own_retry": self.own_retry(),
             "setup": {
                 "lease_us": setup.lease.as_micros(),
                 "job_us": setup.job.as_micros(),

@@ -6,8 +6,7 @@ use kernel::Span;
 
 use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Token};
 
-pub(super) const REPEATS: &str =
-    "A write that a worker repeats after a timeout does not count, because no lock would prevent it.";
+pub(super) const REPEATS: &str = "The cells leave out a holder's own retry: no lock prevents it.";
 
 impl LockSetup {
     /// Returns sentences that state the job, the stores and the lease, and how they differ from the user's.

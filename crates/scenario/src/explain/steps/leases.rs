@@ -136,7 +136,7 @@ impl<'a> Steps<'a> {
             return;
         }
         let link = match (explainer.outcome, subject.write) {
-            (Outcome::Abandoned(_) | Outcome::Uneventful, _) => None,
+            (Outcome::Abandoned(_) | Outcome::MissedRun | Outcome::Uneventful, _) => None,
             (Outcome::Stuck, _) => explainer.late_end(),
             (Outcome::Lost | Outcome::FailedAttempts | Outcome::LateWrite, _) => {
                 ending.or_else(|| explainer.giving_up())

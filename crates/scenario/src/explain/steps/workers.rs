@@ -57,6 +57,7 @@ impl<'a> Steps<'a> {
                 self.ends_of_workers(store);
             }
             Outcome::Stuck => self.idle_holders(),
+            Outcome::MissedRun => self.missed_turns(),
             Outcome::Uneventful | Outcome::LateWrite => self.without_grant(),
             _ => {}
         }
@@ -110,6 +111,30 @@ impl<'a> Steps<'a> {
         let Some(first) = skips.find(|skip| is_of_lock(skip.process)) else { return };
         let count = 1 + skips.filter(|skip| skip.process == first.process).count() as u64;
         self.add(Rank::Context, first.at, first.process, Event::SkippedRuns(count));
+    }
+
+    /// Adds the turns that a worker skipped in the first missed periods, and the end of a run that has failed by itself.
+    fn missed_turns(&mut self) {
+        let Explainer { facts, activity, .. } = self.explainer;
+        let Some(missed) = activity.missed.first() else { return };
+        let skips = missed.skips.iter().filter(|(worker, _)| *worker == missed.skips[0].0);
+        if let Some((worker, at)) = missed.skips.first() {
+            self.add(Rank::Context, *at, *worker, Event::SkippedRuns(skips.count() as u64));
+        }
+        let Some((worker, from)) = missed.attempt else { return };
+        let end = facts.incidents.iter().find(|end| {
+            let is_stop =
+                matches!(&end.what, IncidentKind::Stopped { why } if why != IncidentKind::TERMINATED);
+            is_stop && end.process == worker && (from..=missed.at).contains(&end.at)
+        });
+        if let Some(end) = end {
+            let last = facts
+                .writes
+                .iter()
+                .rfind(|write| write.worker == worker && (from..=end.at).contains(&write.sent));
+            let rejected = last.filter(|write| !write.accepted);
+            self.add(Rank::Outcome, end.at, worker, Event::ProgramEnded { end, rejected }).is_link = true;
+        }
     }
 
     /// Adds the first worker that asked for a lock and never held one, unless another worker took over.

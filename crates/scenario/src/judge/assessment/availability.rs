@@ -182,6 +182,7 @@ impl<'a> Assessor<'a> {
         // A leader has no job that it could finish.
         let lacks_leader = finding == Finding::NoProgress
             && has_only_leaders(self.scenario)
+            && self.activity.missed.is_empty()
             && self.verdict.valid_rejected == 0
             && self.failed_attempts().is_none();
         if lacks_leader { self.vacancy() } else { None }

@@ -15,7 +15,7 @@ pub(crate) enum Finding {
     LostWrite,
     /// Two workers worked at once, and no common store judges that.
     ConcurrentWork,
-    /// A delayed write replaced a newer value of the same worker. No lock prevents that, so the run is not unsafe.
+    /// A delayed write replaced a newer value of the same worker. No lock prevents that.
     OwnOverwrite,
     NoProgress,
     Stuck,
@@ -42,11 +42,6 @@ pub(crate) enum Finding {
 
 impl Finding {
     pub(crate) fn is_unsafe(self) -> bool {
-        self <= Self::ConcurrentWork
-    }
-
-    /// Returns true if a run with this first finding cannot be said to have overwritten nothing.
-    pub(crate) fn spoils_data(self) -> bool {
         self <= Self::OwnOverwrite
     }
 
@@ -71,7 +66,7 @@ impl Finding {
 
     /// Returns true if the finding is worth reporting even if the run has not settled.
     pub(crate) fn is_final(self) -> bool {
-        self.spoils_data() || self.is_of_availability()
+        self.is_unsafe() || self.is_of_availability()
     }
 
     /// Returns true if a run with this first finding is reported as ending too early.

@@ -28,6 +28,7 @@ pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;
 pub(crate) use self::tally::Tally;
 pub(crate) use self::updates::{LostUpdate, first_lost_update, lost_updates, overwrites_update};
+use crate::judge::facts::Write;
 use crate::judge::verdict::{Activity, Verdict, verdict_of};
 
 /// Rating of an event or a verdict.
@@ -119,7 +120,8 @@ impl<'a> Assessor<'a> {
         let is_damaged = duplicates > 0
             || self.activity.facts.lost_writes > 0
             || self.corruptions().next().is_some()
-            || self.unlocked_damage().is_some();
+            || self.unlocked_damage().is_some()
+            || self.activity.facts.own_overwrites(self.activity.topology).next().is_some();
         let data = if self.scenario.store.is_empty() {
             Data::NotModelled
         } else if is_damaged {
@@ -136,6 +138,16 @@ impl<'a> Assessor<'a> {
             data => data == Data::Damaged,
         };
         Assessment { data, availability, is_unsafe, unsettled }
+    }
+
+    /// Returns true if the run has damage, and all of it comes from writes that their workers have sent again.
+    pub(crate) fn is_only_own_retry(&self) -> bool {
+        let Activity { facts, topology, .. } = self.activity;
+        let is_damaging = |write: &&Write| write.does_damage() || facts.overwrites_own_value(write, topology);
+        let mut damaging = facts.writes.iter().filter(is_damaging).peekable();
+        damaging.peek().is_some()
+            && damaging.all(|write| !write.corrupting && !write.unlocked && facts.is_own_retry(write))
+            && facts.lost_writes == 0
     }
 
     /// Returns the name of a store that checks nothing, and to which a worker writes.

@@ -68,6 +68,8 @@ pub enum IncidentKind {
     Starts {
         /// Number of starts that have passed during the worker's previous run.
         left_out: u32,
+        /// Number of the period whose work the run does. A recording can lack it.
+        period: Option<u64>,
     },
     /// A worker that waits for a lock found that another worker holds it.
     LockHeld {

@@ -1,18 +1,37 @@
-//! Delayed writes that replace a newer value of their own worker.
+//! Writes that repeat one of their own worker, or that replace its newer value.
 //!
 //! No lock and no fence stops such a write, because both writes can have the same grant and the same token.
 
 use stores::Kind;
 
-use super::{Facts, Write, WriteKind};
+use super::{Facts, IncidentKind, Write, WriteKind};
 use crate::world::topology::Topology;
 
 impl Facts {
+    /// Returns true if a write only repeats an accepted one that its worker sent in the same pass of its program.
+    pub fn is_own_retry(&self, write: &Write) -> bool {
+        let is_same_request = |other: &&Write| {
+            other.accepted && (other.store, other.kind, other.part) == (write.store, write.kind, write.part)
+        };
+        let Some(earlier) = self.writes_before(write).iter().rfind(is_same_request) else { return false };
+        let between = earlier.sent.min(write.sent)..=earlier.sent.max(write.sent);
+        let has_begun_again = || {
+            self.incidents.iter().any(|incident| {
+                let is_start = matches!(
+                    incident.what,
+                    IncidentKind::Restarts { .. } | IncidentKind::Restarted | IncidentKind::Starts { .. }
+                );
+                is_start && incident.process == write.worker && between.contains(&incident.at)
+            })
+        };
+        (earlier.worker, earlier.under) == (write.worker, write.under) && !has_begun_again()
+    }
+
     /// Returns true if a store has accepted this write, and so replaced a newer value that the same worker had sent later.
     ///
     /// Only a write without effects replaces a value, and only in a store that is no log. A second copy of the value that
-    /// the store has replaces nothing. The write can also be stale or unlocked. The verdict's numbers and the assessment do
-    /// not depend on this.
+    /// the store has replaces nothing. The write can also be stale or unlocked. It damages the data, but no number of the
+    /// verdict counts it.
     pub fn overwrites_own_value(&self, write: &Write, topology: &Topology) -> bool {
         self.newer_own_value(write, topology).is_some()
     }

@@ -137,7 +137,8 @@ impl Write {
 
     /// Returns true if the write did damage: it corrupted data, repeated effects, or was accepted without the lock.
     ///
-    /// This looks at the write alone. A version check can make such a write harmless, so only
+    /// This looks at the write alone. A version check can make such a write harmless, and another one can
+    /// [replace its worker's newer value](Facts::overwrites_own_value). So only
     /// [`Assessment::is_unsafe`](crate::Assessment::is_unsafe) tells if the run has damage.
     pub fn does_damage(&self) -> bool {
         self.accepted && (self.corrupting || self.unlocked || self.duplicates > 0)

@@ -4,6 +4,7 @@ mod activity;
 mod after_loss;
 mod holds;
 mod orphans;
+mod schedules;
 mod times;
 pub(crate) mod verdict_number;
 mod waits;
@@ -16,6 +17,7 @@ pub(crate) use self::activity::{Absences, Period, absences, covered, without};
 pub use self::after_loss::{WorkAfterLoss, work_after_loss};
 pub(crate) use self::holds::{Hold, LostBy, periods_of};
 pub(crate) use self::orphans::orphans;
+pub(crate) use self::schedules::Missed;
 pub(crate) use self::times::instant_work;
 use self::times::{Times, times};
 pub(crate) use self::waits::{Awaited, Wait, waits, without_waits};
@@ -63,7 +65,8 @@ pub struct Verdict {
     /// Items that the workers' programs have not written and that no worker will write. A job of
     /// which only the completion is missing, or whose programs do not give a number of items, counts
     /// as one. Work that a worker continues after the end of the simulation does not count,
-    /// unless every attempt loses the lock before it completes anything.
+    /// unless every attempt loses the lock before it completes anything. On a schedule, each period that no worker
+    /// completes counts with its items.
     pub unfinished: u64,
     /// Time during which two running workers both worked under the same lock, whatever they
     /// believed. Includes the shutdown steps of a worker that has lost the lock, and the work that
@@ -83,6 +86,8 @@ pub(crate) struct Activity<'a> {
     pub(crate) holds: Vec<Hold<'a>>,
     /// Periods in which running workers work under each lock.
     pub(crate) working: Map<&'a str, Vec<Period>>,
+    /// Periods of schedules that no worker has completed; empty if only the facts are known.
+    pub(crate) missed: Vec<Missed>,
 }
 
 impl<'a> Activity<'a> {
@@ -90,11 +95,16 @@ impl<'a> Activity<'a> {
         let absences = absences(facts, topology, end);
         let holds = holds::holds(facts, topology, &absences);
         let working = holds::working(&holds, holds::unlocked_work(facts, topology, &holds), &absences, end);
-        Self { facts, topology, workers: &[], end, absences, holds, working }
+        Self { facts, topology, workers: &[], end, absences, holds, working, missed: Vec::new() }
     }
 
     pub(crate) fn with_programs_of(self, scenario: &'a Scenario) -> Self {
-        Self { workers: &scenario.worker, ..self }
+        let activity = Self { workers: &scenario.worker, ..self };
+        Self { missed: schedules::missed_periods(&activity), ..activity }
+    }
+
+    pub(crate) fn missed_periods(&self) -> u64 {
+        self.missed.iter().map(|missed| missed.periods).sum()
     }
 
     pub(crate) fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
@@ -138,9 +148,16 @@ pub(crate) fn verdict_of(activity: &Activity<'_>) -> Verdict {
         gap,
         longest_takeover,
         spurious_losses: spurious_losses(activity),
-        unfinished: unfinished_jobs(activity).map(UnfinishedJob::missing).sum(),
+        unfinished: unfinished(activity),
         concurrent_work: activity::total(&concurrent),
     }
+}
+
+fn unfinished(activity: &Activity<'_>) -> u64 {
+    // A job without a number of items can be that of a schedule, whose periods count instead.
+    let jobs = unfinished_jobs(activity).filter(|job| job.items > 0 || activity.missed.is_empty());
+    let missed = activity.missed.iter().map(|missed| missed.items);
+    jobs.map(UnfinishedJob::missing).chain(missed).fold(0, u64::saturating_add)
 }
 
 /// Returns the rejected writes of the newest holder whose lease was valid.

@@ -90,6 +90,7 @@ impl Tester<'_> {
             }
         }
         let write = changed.facts.writes.iter().find(|write| write.does_damage());
+        let write = write.or_else(|| changed.facts.own_overwrites(&changed.topology).next());
         let writer = write.map(|write| changed.topology.name(write.worker).to_owned());
         Some(Damage { changes, summary: Summary::of(&changed.assessor()).lead, writer })
     }

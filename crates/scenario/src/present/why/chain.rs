@@ -434,6 +434,16 @@ impl ChainBuilder<'_> {
     /// Explains unfinished work: the last claim, and why each worker does nothing more.
     fn of_unfinished(&self) -> Option<Explanation> {
         let absences = &self.assessor.activity.absences;
+        if let Some(missed) = self.assessor.activity.missed.first() {
+            let from = missed.attempt.map_or(missed.due.min(missed.at), |(_, from)| from);
+            let incidents = self.facts.incidents.iter().filter(|one| {
+                let is_of_run = one.what.ends_pass() || matches!(one.what, IncidentKind::Starts { .. });
+                is_of_run && missed.workers.contains(&one.process) && (from..=missed.at).contains(&one.at)
+            });
+            let faults = missed.workers.iter().flat_map(|worker| self.blocks(*worker, from, missed.at));
+            let records = incidents.map(|one| one.record).chain(faults.map(|block| block.record)).collect();
+            return Some(Explanation { records, act: None, outcome: None });
+        }
         let store = unfinished_jobs(&self.assessor.activity).next()?.store;
         let jobs = self.topology.jobs.iter().filter(|job| job.store == store);
         let ends = jobs.filter_map(|job| absences.get(&job.worker)).flat_map(|end| [end.over, end.halted]);

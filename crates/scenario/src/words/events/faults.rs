@@ -227,7 +227,7 @@ impl EventWriter<'_> {
                 (EventKind::Started, Tone::Fault, format!("{name} restarts{source}{state}"))
             }
             IncidentKind::Woke => (EventKind::Resumed, Tone::Fault, format!("{name} resumes")),
-            IncidentKind::Starts { left_out: left_out @ 1.. } => {
+            IncidentKind::Starts { left_out: left_out @ 1.., .. } => {
                 let starts = plural((*left_out).into(), "start", "starts");
                 let text =
                     format!("{name} starts on schedule, after leaving out {starts} during its previous run");

@@ -198,6 +198,13 @@ impl<'a> Line<'a> {
                     })),
                 ]
             }
+            (Outcome::MissedRun, _) => {
+                let skips = self.said(|event| matches!(event, Event::SkippedRuns(_)));
+                let was_begun = self.run.activity.missed.first().is_some_and(|first| first.attempt.is_some());
+                let rest = was_begun.then(|| Phrase::words("nobody did that run instead"));
+                let is_blocked = self.run.activity.missed.first().is_some_and(|first| first.periods > 1);
+                [self.end_of_work(), if is_blocked { skips.or(rest) } else { rest.or(skips) }]
+            }
             (Outcome::LateWrite, _) => [
                 self.loss(),
                 self.nobody_could_take_over(subject.at)

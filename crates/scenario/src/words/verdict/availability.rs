@@ -93,6 +93,16 @@ impl<'a> Assessor<'a> {
                 ),
             };
         }
+        if let Some(first) = self.activity.missed.first() {
+            let lead = match (self.activity.missed_periods(), instant(first.due)) {
+                (1, due) => format!("No worker completed the run that was due at {due}"),
+                (runs, due) => {
+                    format!("No worker completed {} scheduled runs, the first due at {due}", count(runs))
+                }
+            };
+            let are_gone = first.workers.iter().all(|worker| self.activity.is_final(*worker));
+            return (lead, if are_gone { ": no worker is left" } else { "" }.to_owned());
+        }
 
         let are_gone = topology.jobs.iter().all(|job| self.activity.is_final(job.worker));
         let reason = if are_gone { ": no worker is left to finish the work" } else { "" };

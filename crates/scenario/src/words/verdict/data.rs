@@ -121,7 +121,7 @@ impl Assessor<'_> {
                 matches!(finding, Finding::Duplicates | Finding::Corruption | Finding::StaleAccepted);
             let with_result = if is_of_stale_write {
                 self.stale_accepted()
-            } else if finding == Finding::UnlockedInOrder && !findings.first().spoils_data() {
+            } else if finding == Finding::UnlockedInOrder && !findings.first().is_unsafe() {
                 self.unlocked_in_order()
             } else {
                 None

@@ -8,8 +8,8 @@ pub(crate) fn label(assessor: &Assessor<'_>, rating: Rating, finding: Finding) -
     let words = match (rating, finding) {
         (Rating::Unsafe, Finding::Duplicates) => return of_duplicates(assessor),
         (Rating::Unsafe, Finding::ConcurrentWork) | (Rating::ConcurrentWork, _) => "two at once",
+        (Rating::Unsafe, Finding::OwnOverwrite) => "newer value lost",
         (Rating::Unsafe, _) => "damage",
-        (Rating::Trouble, Finding::OwnOverwrite) => "newer value lost",
         (Rating::Trouble, Finding::NoProgress) => "work left undone",
         (Rating::Trouble, Finding::Stuck) => "long wait",
         (Rating::Trouble, Finding::Lost | Finding::LostGrant) => "lock lost",

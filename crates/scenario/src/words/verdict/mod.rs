@@ -91,6 +91,6 @@ pub(crate) fn setback(assessor: &Assessor<'_>) -> String {
 /// See [`Focus::risk`](crate::Focus::risk).
 pub(crate) fn risk(assessor: &Assessor<'_>, finding: Finding) -> Option<String> {
     let store = assessor.unchecked_store()?;
-    let is_shown_by_run = finding.spoils_data() || assessor.verdict.stale_accepted > 0;
+    let is_shown_by_run = finding.is_unsafe() || assessor.verdict.stale_accepted > 0;
     (!is_shown_by_run).then(|| format!("No damage in this run, but {store} accepts every write."))
 }

@@ -42,8 +42,8 @@ impl Fold<'_> {
             WorkerNote::Restarts { why } => {
                 self.incident(id, at, process, IncidentKind::Restarts { why: stop_reason(why) });
             }
-            &WorkerNote::Starts { left_out } => {
-                self.incident(id, at, process, IncidentKind::Starts { left_out })
+            &WorkerNote::Starts { left_out, period } => {
+                self.incident(id, at, process, IncidentKind::Starts { left_out, period })
             }
             WorkerNote::Finished => self.incident(id, at, process, IncidentKind::Finished),
         }
