@@ -217,7 +217,7 @@ export interface Report {
   counterfactuals: Counterfactual[];
   assessment: Assessment;
   focus?: Focus;
-  /** Delayed writes that replaced a newer value of the same worker. `verdict` and `assessment` leave them out. */
+  /** Delayed writes that replaced a newer value of the same worker. They damage the data, but `verdict` has no number for them. */
   own_overwrites?: number;
   programs?: Program[];
   /** What a run without damage rests on. */
@@ -363,7 +363,7 @@ export interface Verdict {
   longest_takeover_us: number;
   /** Leases lost by running, connected holders. */
   spurious_losses: number;
-  /** Items that no worker has written or will write. A job without a number of items counts as one. */
+  /** Items that no worker has written or will write. A job or a scheduled run without a number of items counts as one. */
   unfinished: number;
   /** Time during which two running workers worked under the same lock, whatever they believed. */
   concurrent_work_us: number;
@@ -465,7 +465,7 @@ export interface Odds {
   harm: number;
   /**
    * Longest length of the fault for which no start does harm. Null if no such length is known, and if the duration is
-   * not the start or the length of a fault. Missing if two durations vary.
+   * not the start or the length of a fault. Missing if two durations vary. Its claim says what it leaves out.
    */
   longest_safe_us?: number | null;
   /** The range in parts with the same outcome. Missing if two durations vary. */
@@ -523,7 +523,10 @@ export interface Fixes {
   fixes: Fix[];
   /** Runs that went wrong, and on which the changes were tried. */
   failures: FailedRun[];
-  /** True if all runs settled without a failure. A `harm` of 0 does not imply this. */
+  /**
+   * True if all runs settled without a failure: no tried fault, and no retry of a holder, damages the data, leaves the job
+   * undone or the lock stuck. A `harm` of 0 does not imply this.
+   */
   nothing_to_fix: boolean;
   /** If there is nothing to fix: a sentence about another fault that would do damage. */
   warning?: string | null;
@@ -885,6 +888,8 @@ export interface ClaimScope {
 export interface LockTable {
   /** Two sentences that sum up the cells. */
   conclusion?: string;
+  /** A sentence about a fault after which the holder's own retry damages the data with any lock. The cells leave that out. */
+  own_retry?: string | null;
   setup: LockSetup;
   rows: LockRow[];
 }
@@ -1019,6 +1024,8 @@ export interface Proposal {
   as: Record<string, string>;
   /** For each format, where its text belongs. */
   places?: Record<string, string>;
+  /** What is wrong with these settings although they meet the goals: "two workers can act at once for 4 s". */
+  hazard?: string | null;
 }
 
 /** Result of `importLogs`. */

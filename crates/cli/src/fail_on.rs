@@ -139,7 +139,9 @@ impl Findings {
 
     fn of_cell(cell: &Cell) -> Self {
         let damage = damage_of(cell.data);
-        if cell.is_unsafe() {
+        if cell.repeated_write().is_some() {
+            Self::both(Finding::Present)
+        } else if cell.is_unsafe() {
             let damage = if damage == Finding::Absent { STOPPED } else { damage };
             Self { damage, violation: Finding::Present }
         } else if cell.is_at_risk {

@@ -35,11 +35,12 @@ pub(crate) fn odds(document: &str, vary: &str, options: &str) -> Result<Value, V
 pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, VariantProblems> {
     let document = changed(document, options)?;
     let vary = ranges(vary)?;
-    let mut search = match vary.as_slice() {
+    let search = match vary.as_slice() {
         [] => FixSearch::of(&document)?,
         [vary] => FixSearch::new(&document, vary)?,
         _ => return Err(wrong_count("one duration", &vary).into()),
     };
+    let mut search = search.for_every_cell();
     while !search.advance(u64::MAX) {}
     let assumptions = scenario::listing::assumptions(&document, &document.scenario()?);
     let fixes = search.result();

@@ -27,13 +27,8 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
     let search =
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
-    let mut search = search.map_err(|problems| problems_error(&name, &problems))?;
+    let search = finished(search.map_err(|problems| problems_error(&name, &problems))?.for_every_cell())?;
     let format = ListFormat::chosen(args.format, args.all);
-    // In JSON, `nothing_to_fix` is not about the holder's own retry or about the work under other faults.
-    if format != ListFormat::Json {
-        search = search.for_every_cell();
-    }
-    let search = finished(search)?;
     let (fixes, table) = (search.result(), search.whole_table());
     let assumptions = listing::assumptions(&document, &scenario);
     if format == ListFormat::Json {

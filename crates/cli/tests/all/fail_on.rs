@@ -46,11 +46,27 @@ fn a_search_passes_only_if_it_has_looked_for_the_finding() {
 
 #[test]
 fn each_named_row_of_a_comparison_counts() {
-    check("compare lab --locks postgres-row --fence", [0, 0]);
-    check("compare lab --locks postgres-row,none", [3, 1]);
+    let lab = "compare lab --set worker.A.store_timeout=10000h";
+    check(&format!("{lab} --locks postgres-row --fence"), [0, 0]);
+    check(&format!("{lab} --locks postgres-row,none"), [3, 1]);
     check("compare none --locks none", [1, 1]);
     // The lock has no token, so the fence rejects every write.
     check("compare lab --locks redlock --fence", [3, 3]);
+}
+
+#[test]
+fn the_holders_own_retry_is_damage_for_each_command() {
+    let file = "crates/cli/tests/files/own-late-write.toml";
+    // The late copy replaces a newer value, or its effect is applied twice.
+    for effects in [0, 1] {
+        let set = format!("--set worker.A.program.2.steps.1.effects={effects}");
+        check(&format!("run {file} {set}"), [1, 1]);
+        check(&format!("search {file} {set} --faults 1 --kinds delay --budget 300"), [1, 1]);
+        check(&format!("compare {file} {set} --locks own"), [1, 1]);
+        check(&format!("compare {file} {set} --locks postgres-row"), [1, 1]);
+    }
+    check(&format!("run {file} --set store.db.kind=versioned-row"), [0, 0]);
+    check(&format!("compare {file} --set store.db.kind=versioned-row --locks postgres-row"), [0, 0]);
 }
 
 #[test]

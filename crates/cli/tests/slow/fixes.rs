@@ -47,9 +47,48 @@ fn a_change_after_which_nobody_works_is_not_offered() {
 }
 
 #[test]
+fn json_has_the_remedies_of_the_text_for_the_holders_own_retry() {
+    let file = "crates/cli/tests/files/own-late-write.toml";
+    for set in ["fault.slow.enabled=true", "fault.slow.enabled=false"] {
+        let (text, report) =
+            (good(&["fix", file, "--set", set]), json(&good(&["fix", file, "--set", set, "--json"])));
+        let (fixes, cells) =
+            (report["fixes"].as_array().expect("a list"), &report["table"]["as_it_is"]["cells"]);
+        assert_eq!((&report["nothing_to_fix"], fixes.is_empty()), (&false.into(), false), "{set}");
+        assert!(fixes.iter().all(|fix| text.contains(fix["name"].as_str().expect("a name"))), "{text}");
+        assert_eq!(
+            [&cells["own-retry"]["mark"], &cells["delayed-write"]["mark"]],
+            ["damage", "none-found"],
+            "{set}"
+        );
+        assert_eq!(cells["own-retry"]["data"], "damaged");
+    }
+}
+
+#[test]
+fn a_missed_run_of_a_schedule_is_undone_in_both_tables() {
+    let file = "crates/cli/tests/files/report-each-minute.toml";
+    let (fixes, locks) =
+        (json(&good(&["fix", file, "--json"])), json(&good(&["compare", file, "--locks", "own", "--json"])));
+    assert_eq!(fixes["nothing_to_fix"], false);
+    for cells in [&fixes["table"]["as_it_is"]["cells"], &locks["rows"][0]["cells"]] {
+        assert_eq!([&cells["crash"]["mark"], &cells["shutdown"]["mark"]], ["not-done"; 2]);
+    }
+}
+
+#[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
     let short = |story| json(&good(&["fix", story, "--set", "fault.a-pause.for=100ms", "--json"]));
-    assert_eq!(short("versioned-row")["nothing_to_fix"], true);
+    // A longer pause leaves the job undone, unless the holder acquires the lock again.
+    let undone = short("versioned-row");
+    assert_eq!(
+        (&undone["nothing_to_fix"], &undone["failures"][0]["failure"]),
+        (&false.into(), &"no-progress".into())
+    );
+    let file = "crates/cli/tests/files/own-late-write.toml";
+    let sound =
+        json(&good(&["fix", file, "--set", "store.db.kind=versioned-row", "--set", "fault=[]", "--json"]));
+    assert_eq!(sound["nothing_to_fix"], true);
     // A restart of its only server sets the tokens back.
     assert_eq!(short("lab")["nothing_to_fix"], false);
     let lost = json(&good(&["fix", "lab", "--json"]));

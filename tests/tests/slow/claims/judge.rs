@@ -13,6 +13,10 @@ pub(super) fn has(run: &Run, failure: Failure) -> bool {
     match failure {
         Failure::Damage => run.assessment.is_unsafe,
         Failure::NoProgress => availability == Availability::NoProgress,
+        // A schedule can miss a run without a long wait.
+        Failure::Stuck if !run.topology.scheduled.is_empty() => {
+            idle(run) > run.scenario.takeover_goal().as_micros()
+        }
         Failure::Stuck => availability >= Availability::Stuck,
         // A worse availability hides a loss.
         Failure::Lost => {

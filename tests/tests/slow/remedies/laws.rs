@@ -30,11 +30,15 @@ fn adds_no_damage_or_undone_work(before: &Judged, after: &Judged) -> bool {
     // A compare-and-set can count a write as corrupting and still leave the data intact.
     let corrupts_more =
         after.assessment.data != Data::Intact && after.verdict.corrupting > before.verdict.corrupting;
+    let does_as_much =
+        has_no_new(Failure::NoProgress) && after.verdict.unfinished <= before.verdict.unfinished;
+    // Nobody repeats a scheduled run whose stale write was stopped.
+    let stops_scheduled_run =
+        before.assessment.is_unsafe && !after.assessment.is_unsafe && after.missed_periods > 0;
     has_no_new(Failure::Damage)
-        && has_no_new(Failure::NoProgress)
+        && (does_as_much || stops_scheduled_run)
         && after.verdict.duplicates <= before.verdict.duplicates
         && !corrupts_more
-        && after.verdict.unfinished <= before.verdict.unfinished
         && (after.items_done > 0 || before.items_done == 0)
 }
 
@@ -101,7 +105,8 @@ fn removes_what_it_claims(document: &Document, fixes: &Fixes, fix: &Fix) {
     let run = &fixes.failures[fix.repairs];
     let failed = changed(document, &run.changes);
     let (before, after) = (settled(&failed), settled(&changed(&failed, &fix.changes)));
-    assert!(run.failure.is_in(before.assessment), "{run:?}");
+    let is_behind_schedule = run.failure == Failure::Stuck && before.is_stuck_with_missed_periods;
+    assert!(run.failure.is_in(before.assessment) || is_behind_schedule, "{run:?}");
     assert!(!fix.removes || !run.failure.is_in(after.assessment), "{}", fix.name);
     assert!(adds_no_damage_or_undone_work(&before, &after), "{}", fix.name);
     let fixed = changed(document, &fix.changes);

@@ -89,12 +89,7 @@ fn replays_otherwise(document: &Document, cell: &FixCell) -> bool {
     let shown = FixCell::run(document, changes).unwrap();
     match cell.result {
         // The page shows the plain run, which must last until its failure.
-        Fails => {
-            let scenario = shown.scenario().unwrap();
-            let replaces_own_value =
-                cell.failure == Failure::Damage && scenario::simulate(&scenario).own_overwrites() > 0;
-            !(cell.failure.occurs_in(&scenario::Trial::new(&scenario).judge()) || replaces_own_value)
-        }
+        Fails => !cell.failure.occurs_in(&scenario::Trial::new(&shown.scenario().unwrap()).judge()),
         Holds => {
             let run = settled(&shown);
             cell.failure.occurs_in(&run) || run.assessment.is_unsafe

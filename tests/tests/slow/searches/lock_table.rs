@@ -516,14 +516,15 @@ fn the_conclusion_follows_from_the_cells() {
     assert_eq!(
         conclusion(&UNFENCED),
         "A pause or a delayed write damages the data with every lock here. etcd and Kubernetes stay safe under the other \
-         faults; Redis + replica, Redlock, ZooKeeper and PostgreSQL row do not. No lock is enough by itself: check \
-         versions at data."
+         faults, except for the holder's own retry; Redis + replica, Redlock, ZooKeeper and PostgreSQL row do not. No lock \
+         is enough by itself: check versions at data."
     );
     assert_eq!(
         conclusion(&FENCED),
-        "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried. Redis + replica is not safe \
-         under a partition or the failure of one server; Redlock cannot do this job. Among the safe ones, choose by the time in which \
-         nobody works."
+        "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried, except for the holder's own retry. \
+         Redis + replica is not safe under a partition or the failure of one server; Redlock cannot do this job. \
+         Among the safe ones, choose by the time in which nobody works. The holder's own retry applies a write twice, for \
+         example if data is paused for 25 s."
     );
 }
 
