@@ -5,6 +5,8 @@ use toml::{Table, Value};
 /// Keys of the table. `product::Question` has a variant for each.
 const QUESTIONS: [&str; 5] =
     ["renews", "reports_loss", "checks_owner", "releases_on_sigterm", "passes_token"];
+/// Key of the table whose answers are the variants of `product::SecondAcquire`.
+const SECOND_ACQUIRE: &str = "second_acquire";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Answer {
@@ -23,7 +25,9 @@ impl Behavior {
     pub(crate) fn read(file: &Table) -> Result<Self, String> {
         let table =
             file.get("behavior").and_then(Value::as_table).ok_or("the table `behavior` is missing")?;
-        if let Some(key) = table.keys().find(|key| !QUESTIONS.contains(&key.as_str())) {
+        if let Some(key) =
+            table.keys().find(|key| *key != SECOND_ACQUIRE && !QUESTIONS.contains(&key.as_str()))
+        {
             return Err(format!("unknown key `behavior.{key}`"));
         }
         let read = |question| {
@@ -65,16 +69,33 @@ impl Behavior {
     }
 }
 
+/// Returns what a second acquire does on each of the `services`; nothing if it is "unknown".
+pub(crate) fn second_acquire(file: &Table, services: &[&str]) -> Result<Value, String> {
+    let general = file.get("behavior").and_then(|table| table.get(SECOND_ACQUIRE));
+    if general.and_then(Value::as_str) == Some("unknown") {
+        return Ok(Value::Array(Vec::new()));
+    }
+    let on = |service: &&str| {
+        let special = || file.get("on")?.get(service)?.get("behavior")?.get(SECOND_ACQUIRE);
+        Some(with_source(special().or(general)?)?.into())
+    };
+    services.iter().map(on).collect::<Option<_>>().map(Value::Array).ok_or_else(|| {
+        format!(r#"`behavior` needs {SECOND_ACQUIRE}.counts = "SOURCE", the same with returns, waits or fails, or {SECOND_ACQUIRE} = "unknown""#)
+    })
+}
+
+/// Returns the word of an answer, if it is the only one and has a source.
+fn with_source(value: &Value) -> Option<&str> {
+    let table = value.as_table()?;
+    let (word, source) = table.iter().next()?;
+    (table.len() == 1 && !source.as_str()?.trim().is_empty()).then_some(word)
+}
+
 fn answer(question: &str, value: &Value) -> Option<Answer> {
     if value.as_str() == Some("unknown") {
         return Some(Answer::Unknown);
     }
-    let table = value.as_table()?;
-    let (word, source) = table.iter().next()?;
-    if table.len() > 1 || source.as_str()?.trim().is_empty() {
-        return None;
-    }
-    match (word.as_str(), question) {
+    match (with_source(value)?, question) {
         ("yes", _) => Some(Answer::Yes),
         ("no", _) => Some(Answer::No),
         ("own_code", "passes_token") => Some(Answer::OwnCode),

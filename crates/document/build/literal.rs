@@ -17,7 +17,8 @@ const STRUCTS: [(&str, &str); 11] = [
     ("new", "LockPart"),
 ];
 /// Keys of words, with their enums.
-const ENUMS: [(&str, &str); 11] = [
+const ENUMS: [(&str, &str); 12] = [
+    ("second_acquire", "SecondAcquire"),
     ("known", "Question"),
     ("fixed_behavior", "FixedBehavior"),
     ("role", "Role"),

@@ -113,6 +113,9 @@ impl File {
         fields.retain(|key, _| kept.split(' ').any(|kept| kept == key));
         fields.insert("remedy".to_owned(), self.entries("remedy", "kind"));
         fields.insert("known".to_owned(), self.behavior.known());
+        let second_acquire = behavior::second_acquire(&self.table, &self.words("services"))
+            .map_err(|why| format!("products/{}.toml: {why}", self.name))?;
+        fields.insert("second_acquire".to_owned(), second_acquire);
         self.literal("product", &Value::Table(fields))
     }
 

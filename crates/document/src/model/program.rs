@@ -190,14 +190,24 @@ pub(crate) fn work_in(steps: &[Step]) -> Span {
     Span::from_micros(steps.iter().map(of_step).fold(0, u64::saturating_add).min(WORK_MAX))
 }
 
+/// Returns the steps from an acquisition up to its own release, which comes after those of nested acquisitions.
+fn until_release<'a>(steps: &'a [Step], lock: &str) -> &'a [Step] {
+    let mut count = 0;
+    let release = steps.iter().position(|step| {
+        match step {
+            Step::Acquire(step) if step.acquire == lock => count += 1,
+            Step::Release(step) if step.release == lock => count -= 1,
+            _ => {}
+        }
+        count == 0
+    });
+    &steps[..release.unwrap_or(steps.len())]
+}
+
 /// Returns the longest time that the `work` steps take under one grant.
 pub fn longest_hold(steps: &[Step]) -> Span {
     let of_step = |(index, step): (usize, &Step)| match step {
-        Step::Acquire(lock) => {
-            let rest = &steps[index..];
-            let releases = |step: &Step| matches!(step, Step::Release(step) if step.release == lock.acquire);
-            work_in(&rest[..rest.iter().position(releases).unwrap_or(rest.len())])
-        }
+        Step::Acquire(lock) => work_in(until_release(&steps[index..], &lock.acquire)),
         step => nested_steps(step).map_or(Span::ZERO, longest_hold),
     };
     steps.iter().enumerate().map(of_step).max().unwrap_or_default()
@@ -218,8 +228,7 @@ pub(crate) fn longest_wait(steps: &[Step], start: Span) -> Span {
         let Step::Acquire(lock) = step else {
             return nested_steps(step).map_or(Span::ZERO, |nested| longest_wait(nested, from));
         };
-        let releases = |step: &Step| matches!(step, Step::Release(step) if step.release == lock.acquire);
-        after(from, &rest[..rest.iter().position(releases).unwrap_or(rest.len())]).saturating_sub(from)
+        after(from, until_release(rest, &lock.acquire)).saturating_sub(from)
     };
     let has_until = time_in(steps) > work_in(steps);
     steps

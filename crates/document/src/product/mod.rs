@@ -40,7 +40,7 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
+use crate::model::{AdvisoryScope, Client, ConsulToken, FaultKind, Library, Lock, Wait};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
 mod generated {
@@ -69,6 +69,8 @@ pub struct Product {
     /// Remedies that the product has and the model lacks.
     other_remedy: &'static [Omission],
     known: &'static [Question],
+    /// An answer for each of the `services`; empty if the product's source has none.
+    second_acquire: &'static [SecondAcquire],
     fixed_behavior: &'static [FixedBehavior],
     pub(crate) outdated: Option<Outdated>,
     setting: &'static [Setting],
@@ -89,6 +91,19 @@ pub enum Question {
     ReleasesOnSigterm,
     /// Gives the work a fencing token.
     PassesToken,
+}
+
+/// Result of an `acquire` step for a lock that the worker holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SecondAcquire {
+    /// It succeeds, and needs a release of its own.
+    Counts,
+    /// It succeeds, and one release frees the lock.
+    Returns,
+    /// It waits for the end of the worker's own grant.
+    Waits,
+    /// It fails, and the worker stops.
+    Fails,
 }
 
 /// A behavior of a library for which documents have no key.
@@ -163,6 +178,7 @@ impl Product {
         not_modelled: &[],
         other_remedy: &[],
         known: &[],
+        second_acquire: &[],
         fixed_behavior: &[],
         outdated: None,
         setting: &[],
@@ -225,6 +241,29 @@ impl Client<'_> {
         // The name of a preset outside `Library` does not affect a run.
         let product = self.worker.client.map_or(self.lock.product(), Library::product);
         applies && product.fixed_behavior.contains(&behavior)
+    }
+
+    /// Returns what happens if the worker acquires a lock that it holds.
+    pub fn second_acquire(&self) -> SecondAcquire {
+        let of = |product: &Product| {
+            let nth = product.services.iter().position(|kind| *kind == self.lock.kind().name)?;
+            product.second_acquire.get(nth).copied()
+        };
+        let stated = self.preset().map(Preset::product).and_then(of).or_else(|| of(self.lock.product()));
+        match (stated.unwrap_or(SecondAcquire::Returns), &*self.lock) {
+            // The end of a transaction frees all its locks.
+            (_, Lock::PostgresAdvisory(server)) if server.scope == AdvisoryScope::Transaction => {
+                SecondAcquire::Returns
+            }
+            // These services grant a lock to the name that holds it.
+            (SecondAcquire::Waits, Lock::PostgresRow(_) | Lock::DynamodbItem(_))
+                if self.worker.identity.is_some() =>
+            {
+                SecondAcquire::Returns
+            }
+            (SecondAcquire::Waits, _) if self.wait == Wait::Skip => SecondAcquire::Fails,
+            (answer, _) => answer,
+        }
     }
 
     /// Returns the product of the lock service, unless the preset brings its own server.

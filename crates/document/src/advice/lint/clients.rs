@@ -5,6 +5,7 @@ use kernel::Span;
 use super::{Linter, RemedyKind, Rule};
 use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{Client, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, written_store};
+use crate::product::SecondAcquire;
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
 
@@ -127,9 +128,10 @@ impl Linter<'_> {
 
     /// Finds writes after the release of the lock that protects the store.
     fn early_release(&mut self, worker: &Worker) {
+        let are_counted = Client::of(self.scenario, worker).second_acquire() == SecondAcquire::Counts;
         for (key, steps) in [(WorkerKey::PROGRAM, &worker.program), (WorkerKey::SHUTDOWN, &worker.shutdown)] {
-            let mut released = Vec::new();
-            let late = self.write_after_release(steps.as_deref().unwrap_or_default(), &mut released);
+            let mut locks = Acquisitions { are_counted, ..Acquisitions::default() };
+            let late = self.write_after_release(steps.as_deref().unwrap_or_default(), &mut locks);
             if let Some((store, lock)) = late {
                 let path = Path::worker(&worker.name, key);
                 let name = &worker.name;
@@ -150,21 +152,21 @@ impl Linter<'_> {
     fn write_after_release<'s>(
         &self,
         steps: &'s [Step],
-        released: &mut Vec<&'s str>,
+        locks: &mut Acquisitions<'s>,
     ) -> Option<(&'s str, &'s str)> {
         for step in steps {
             match step {
-                Step::Acquire(step) => released.retain(|lock| *lock != step.acquire),
-                Step::Release(step) => released.push(&step.release),
+                Step::Acquire(step) => locks.acquire(&step.acquire),
+                Step::Release(step) => locks.release(&step.release),
                 _ => {}
             }
             let protected_by = |store: &str| {
                 let store = self.scenario.store.iter().find(|known| known.name == store)?;
                 let lock = self.lock_of(store)?;
-                released.iter().find(|released| **released == lock).copied()
+                locks.released.iter().find(|released| **released == lock).copied()
             };
             let late = written_store(step).and_then(|store| Some((store, protected_by(store)?)));
-            let nested = || self.write_after_release(nested_steps(step).unwrap_or_default(), released);
+            let nested = || self.write_after_release(nested_steps(step).unwrap_or_default(), locks);
             if let Some(late) = late.or_else(nested) {
                 return Some(late);
             }
@@ -205,6 +207,31 @@ impl Linter<'_> {
             );
             let path = Path::lock(LockKey::TTL);
             self.find_with(Rule::PatroniTtl, &path, text, &[RemedyKind::LongerLease], Some(least));
+        }
+    }
+}
+
+/// The locks that a program has acquired and released so far.
+#[derive(Default)]
+struct Acquisitions<'s> {
+    /// True if each acquisition of a lock needs its own release.
+    are_counted: bool,
+    held: Vec<&'s str>,
+    released: Vec<&'s str>,
+}
+
+impl<'s> Acquisitions<'s> {
+    fn acquire(&mut self, lock: &'s str) {
+        self.released.retain(|released| *released != lock);
+        self.held.push(lock);
+    }
+
+    fn release(&mut self, lock: &'s str) {
+        if let Some(place) = self.held.iter().position(|held| *held == lock) {
+            self.held.remove(place);
+        }
+        if !(self.are_counted && self.held.contains(&lock)) {
+            self.released.push(lock);
         }
     }
 }
