@@ -19,7 +19,7 @@ mod worker;
 pub use actor::Actor;
 pub use background_writer::BackgroundWriter;
 pub use grant_checker::{GrantChecker, GrantCheckerConfig};
-pub use library::LibraryBehavior;
+pub use library::{LibraryBehavior, SecondAcquire};
 pub use sidecar::{LockStatus, Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
 pub use steps::{run_until, step};
 pub use sweeper::{HeldBack, Sweeper, SweeperConfig, SweeperNote, WatchedWorkers};

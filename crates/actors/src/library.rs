@@ -20,6 +20,23 @@ pub struct LibraryBehavior {
     pub never_retries_expired_lease: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    pub second_acquire: SecondAcquire,
+}
+
+/// Result of a request for a lock that the worker holds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum SecondAcquire {
+    /// It succeeds, and one release frees the lock.
+    #[default]
+    Returns,
+    /// It succeeds, and needs a release of its own.
+    Counts,
+    /// It fails, and the worker stops.
+    Fails,
+    /// It competes with the other workers for the next grant. Nothing renews or releases the first one.
+    Competes,
+    /// It waits for as long as the client keeps the first grant.
+    Blocks,
 }
 
 impl LibraryBehavior {

@@ -26,7 +26,7 @@ impl Evaluated {
         let lengthened = |to: &Continued| rewound.lengthened(to).map_or_else(|| Rc::clone(&rewound), Rc::new);
         let mut document = lengthened(&Continued::past_faults(&rewound.scenario));
         let mut run = simulate(&document);
-        if run.as_ref().is_some_and(|run| !run.assessment.is_complete(&run.verdict)) {
+        if run.as_ref().is_some_and(|run| Continued::is_needed(&rewound.scenario, run)) {
             let needed = Continued::to_result(&rewound.scenario);
             if needed.duration != document.scenario.duration.0 {
                 document = lengthened(&needed);

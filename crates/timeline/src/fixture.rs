@@ -133,6 +133,7 @@ fn lease(worker: ProcessId, token: u64, deadlines: &[(u64, u64)], ended: Option<
         record: RecordId::NONE,
         end_record: RecordId::NONE,
         ended_by: N1,
+        kept_since: None,
         end_revision: None,
         beliefs: Vec::new(),
     }

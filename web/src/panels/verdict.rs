@@ -50,7 +50,9 @@ impl Lines {
             cause,
             note: format!("{} {}", condition.unwrap_or_default(), run.focus.assumed).trim().to_owned(),
             asks_for_other_faults: is_undamaged,
-            offers_longer_run: is_undamaged && run.assessment.unsettled.is_some() && run.stopped_at.is_none(),
+            offers_longer_run: is_undamaged
+                && (run.assessment.unsettled.is_some() || run.ends_during_work)
+                && run.stopped_at.is_none(),
         }
     }
 

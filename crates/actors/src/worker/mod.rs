@@ -1,12 +1,13 @@
 //! A worker: an application that runs a short program, which acquires locks and writes to stores.
 //!
-//! `program` defines the steps of a program, `run` executes them, `starts` starts them again, `task` handles
+//! `program` defines the steps of a program, `run` and `second_acquire` execute them, `starts` starts them again, `task` handles
 //! SIGTERM, and `store_requests` sends requests to stores. This module handles the inputs of the process.
 
 mod interrupted_write;
 mod lock_handle;
 mod program;
 mod run;
+mod second_acquire;
 mod starts;
 mod store_requests;
 mod task;
@@ -15,7 +16,7 @@ use std::rc::Rc;
 
 use kernel::{EventName, Input, Mono, Now, Outbox, ProcessId, Rng, Span};
 use locks::message_queue::Removal;
-use locks::{ClientEvent, ClockReading, EndReason, GrantId};
+use locks::{ClientEvent, ClockReading, EndReason, GrantId, Key};
 use stores::{Token, Version};
 
 use self::interrupted_write::InterruptedWrite;
@@ -136,6 +137,22 @@ pub enum WorkerNote {
         /// Number of the period whose work the run does. A recording can lack it.
         period: Option<u64>,
     },
+    /// The worker acquired a lock that it held.
+    AcquiredAgain {
+        lock: Key,
+        /// Number of releases that it takes to free the lock.
+        count: u32,
+    },
+    /// The worker asked for a lock that it held, and waits.
+    AwaitsOwnLock { lock: Key },
+    /// The worker released one of several acquisitions, and so kept the lock.
+    KeptLock {
+        lock: Key,
+        /// Number of releases that it still takes to free the lock.
+        count: u32,
+        /// True if no later step releases the lock.
+        is_last: bool,
+    },
 }
 
 /// Reason for which a worker stops or restarts its program.
@@ -155,6 +172,8 @@ pub enum StopReason {
     Gone(Removal),
     /// The consumer has received its message again during its work.
     Prefetched,
+    /// The worker asked for a lock that it held, and its client refused that.
+    AlreadyHeld,
 }
 
 impl WorkerNote {
@@ -163,7 +182,11 @@ impl WorkerNote {
             Self::Checked { .. } => "checks",
             Self::Requested { op: stores::Op::Raise(_), .. } => "claims",
             Self::Requested { op: stores::Op::Write(..) | stores::Op::Part(..), .. } => "writes",
-            Self::Requested { .. } | Self::Starts { .. } => return None,
+            Self::Requested { .. }
+            | Self::Starts { .. }
+            | Self::AcquiredAgain { .. }
+            | Self::AwaitsOwnLock { .. }
+            | Self::KeptLock { .. } => return None,
             Self::ShutsDown { .. } => "shuts down",
             Self::Stopped { .. } => "stops",
             Self::Restarts { .. } => "restarts",
@@ -185,6 +208,8 @@ struct Grant {
     id: GrantId,
     /// Token of the grant, if the lock service issues tokens.
     token: Option<Token>,
+    /// Number of releases that it takes to free the lock.
+    count: u32,
 }
 
 /// A process that runs a program.
@@ -444,7 +469,7 @@ impl Worker {
 
     fn save_grant(&mut self, index: usize, grant: GrantId, token: Option<locks::Token>) {
         self.begin_task();
-        self.grants[index] = Some(Grant { id: grant, token: token.map(|token| Token(token.0)) });
+        self.grants[index] = Some(Grant { id: grant, token: token.map(|token| Token(token.0)), count: 1 });
     }
 
     /// Returns the grant of the lock that protects a store.

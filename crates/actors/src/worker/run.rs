@@ -20,6 +20,8 @@ pub(super) enum Waiting {
     Time,
     /// The acquisition of the lock with this index.
     Lock(usize),
+    /// The loss of a lock that the worker holds, and has asked for again.
+    OwnLock,
     /// The release of the lock with this index.
     Release(usize),
     /// A store's answer to `ask`. If `is_verifying` is true, the worker reads the row instead, to
@@ -64,6 +66,7 @@ impl Waiting {
                 Some(_) | None => "waits".into(),
             },
             Self::Lock(_) => "waits for the lock".into(),
+            Self::OwnLock => "waits for its own lock".into(),
             Self::Release(_) => "gives the lock back".into(),
             Self::Store { is_verifying: true, .. } => "looks whether its write was done".into(),
             Self::Store { ask, .. } | Self::Retry { ask, .. } => match ask {
@@ -159,12 +162,16 @@ impl Worker {
                     if self.is_last_task() {
                         return self.stop(StopReason::Terminated, now, out);
                     }
-                    if !self.acquire(*index, now, out) {
+                    let has_lock = match self.holds(*index) {
+                        true => self.acquire_again(*index, now, out),
+                        false => self.acquire(*index, now, out),
+                    };
+                    if !has_lock {
                         return;
                     }
                 }
                 Op::Release(index) => {
-                    if !self.release(*index, now, out) {
+                    if !self.release_one_of_several(*index, out) && !self.release(*index, now, out) {
                         return;
                     }
                 }
@@ -244,6 +251,7 @@ impl Worker {
             Waiting::Time => self.done_with_step(now, out),
             Waiting::Retry { store, ask, attempts } => self.ask_again(store, ask, attempts, now, out),
             Waiting::Lock(_)
+            | Waiting::OwnLock
             | Waiting::Release(_)
             | Waiting::Store { .. }
             | Waiting::Put
@@ -275,9 +283,9 @@ impl Worker {
         passed
     }
 
-    /// Starts to acquire a lock. Returns true if the worker has the lock at once: it holds the lock
-    /// already, or no lock service has to be asked.
-    fn acquire(&mut self, index: usize, now: Now, out: &mut impl Outbox<SimTypes>) -> bool {
+    /// Starts to acquire a lock. Returns true if the worker has the lock at once: it has kept the lock
+    /// through a restart, or no lock service has to be asked.
+    pub(super) fn acquire(&mut self, index: usize, now: Now, out: &mut impl Outbox<SimTypes>) -> bool {
         let client = &mut self.clients[index];
         if let Some(grant) = client.grant() {
             // A restarted program relies on its locks again.
@@ -364,12 +372,14 @@ impl Worker {
             FailureAction::Restart => self.restart(why, now, out),
             // The program ignores the loss, but a step may wait for the end of a jeopardy.
             FailureAction::Ignore => match why {
+                StopReason::LostLock(_) if self.waiting == Waiting::OwnLock => self.run(now, out),
                 StopReason::LostLock(_) => self.on_jeopardy_ended(now, out),
                 StopReason::Rejected(_)
                 | StopReason::StopTime
                 | StopReason::Terminated
                 | StopReason::Taken
                 | StopReason::Prefetched
+                | StopReason::AlreadyHeld
                 | StopReason::Gone(_) => {
                     self.effects_written = 0;
                     self.done_with_step(now, out);

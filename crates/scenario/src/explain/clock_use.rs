@@ -35,8 +35,9 @@ impl ClockUse {
         let clock = DecidingClock::in_facts(&run.scenario.lock, facts);
         let is_drift = topology.fault(test.fault).kind == FaultKind::ClockDrift;
         let first = test.comparison.changes.first()?.earlier();
-        let is_lapse =
-            |entry: Entry| matches!(entry.what, What::LeaseEnded(Ending::Expired | Ending::Replaced));
+        let is_lapse = |entry: Entry| {
+            matches!(entry.what, What::LeaseEnded(Ending::Expired | Ending::Replaced) | What::MinimumOver)
+        };
         let is_handover = is_lapse(first) || first.what == What::Granted;
         if member.group == Group::LockService {
             if is_drift && matches!(first.what, What::Led { .. }) {

@@ -47,6 +47,8 @@ struct Gist {
     lost_at: Option<SimTime>,
     /// Number of effects that the stores have applied, if there is no finding.
     effects: u64,
+    /// True if there is no finding, and work is left.
+    is_unfinished: bool,
     /// Worker, kind and duplicates of each stale or harmful write.
     unusual_writes: Vec<(Rc<str>, WriteKind, u64)>,
     /// True if the write of the finding has replaced the data of another worker.
@@ -94,6 +96,7 @@ impl Gist {
                 .collect(),
             lost_at: (finding == Finding::Lost).then_some(subject.at),
             effects,
+            is_unfinished: is_calm && !assessor.work_left().is_empty(),
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
             overwrites: corrupting.is_some_and(|write| facts.overwritten_by(write).is_some()),
             successor: corrupting

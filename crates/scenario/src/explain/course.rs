@@ -4,7 +4,9 @@ use document::model::Scenario;
 use kernel::{ProcessId, RecordId, SimTime, Span};
 
 use crate::judge::assessment::Assessor;
-use crate::judge::facts::{DeadlineBy, Ending, Facts, IncidentKind, LeaderTerm, Loss, Write, WriteKind};
+use crate::judge::facts::{
+    DeadlineBy, Ending, Facts, IncidentKind, LeaderTerm, Lease, Loss, Write, WriteKind,
+};
 use crate::judge::verdict::Activity;
 
 /// The leaders, grants, holds and decisions of a run, by process, topic and time.
@@ -39,6 +41,8 @@ pub(crate) enum What {
     /// The worker learned of its grant.
     HoldBegan,
     LeaseEnded(Ending),
+    /// The minimum time for which a released lock stayed taken is over.
+    MinimumOver,
     /// A new grant to the same worker replaced its lease.
     LeaseSuperseded,
     /// The worker stopped believing in its lock, other than by a release.
@@ -98,6 +102,16 @@ enum Topic {
     Requeue(ProcessId),
 }
 
+impl What {
+    pub(super) fn end_of(lease: &Lease, ending: Ending) -> Self {
+        if ending == Ending::Expired && lease.kept_since.is_some() {
+            Self::MinimumOver
+        } else {
+            Self::LeaseEnded(ending)
+        }
+    }
+}
+
 impl Entry {
     const fn topic(self) -> Topic {
         match self.what {
@@ -109,7 +123,7 @@ impl Entry {
             What::RowLocked => Topic::RowLock,
             What::RolledBack => Topic::Rollback,
             What::HoldBegan => Topic::HoldStart,
-            What::LeaseEnded(_) | What::LeaseSuperseded => Topic::LeaseEnd,
+            What::LeaseEnded(_) | What::MinimumOver | What::LeaseSuperseded => Topic::LeaseEnd,
             What::HoldEnded(_) => Topic::HoldEnd,
             What::Wrote { store, kind: WriteKind::Raise, .. } => Topic::Claim(store),
             What::Wrote { store, kind: WriteKind::Item { item, .. }, .. } => Topic::Item(store, item),
@@ -132,6 +146,7 @@ impl Entry {
             What::Granted
             | What::GrantedUnnoticed
             | What::HoldBegan
+            | What::MinimumOver
             | What::LeaseSuperseded
             | What::RowLocked => false,
             What::CheckFailed | What::RolledBack | What::Replayed { .. } => true,
@@ -211,7 +226,7 @@ impl Course {
                 Some((at, Ending::Replaced)) if successor() == Some(lease.worker) => {
                     add(at, lease.worker, What::LeaseSuperseded)
                 }
-                Some((at, ending)) => add(at, lease.worker, What::LeaseEnded(ending)),
+                Some((at, ending)) => add(at, lease.worker, What::end_of(lease, ending)),
                 None => {}
             }
         }

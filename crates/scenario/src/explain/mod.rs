@@ -18,6 +18,7 @@ pub(crate) mod course;
 pub(crate) mod deciding_clock;
 mod framing;
 pub(crate) mod leaders;
+mod outage;
 pub(crate) mod outcome;
 pub(crate) mod outlook;
 pub(crate) mod overlaps;

@@ -5,7 +5,7 @@ use kernel::{ProcessId, SimTime};
 use super::Explainer;
 use crate::explain::overlaps::{first_concurrent_work, first_overlap};
 use crate::judge::assessment::{Assessor, Finding, Unsettled, UnsettledSubject};
-use crate::judge::facts::{Ending, Lease, Write, WriteKind};
+use crate::judge::facts::{Ending, Incident, Lease, Write, WriteKind};
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::judge::verdict::{Activity, Hold, LostBy, Missed, regressions, unfinished_jobs, valid_rejections};
 use crate::world::topology::Group;
@@ -319,6 +319,22 @@ impl<'a> Explainer<'a> {
         let (at, ending) = ended?;
         let is_ordinary_release = ending == Ending::Released && self.subject.write.is_none();
         (!is_ordinary_release).then_some((at, LostBy::Service(ending)))
+    }
+
+    /// Returns the last skip of a worker that could have finished the abandoned work, if it met the subject's grant.
+    pub(crate) fn turned_away(&self) -> Option<&'a Incident> {
+        let (Outcome::Abandoned(store), Some(lease)) = (self.outcome, self.subject.lease) else {
+            return None;
+        };
+        let is_rival = |worker| {
+            worker != lease.worker
+                && self.topology.jobs.iter().any(|job| (job.worker, job.store) == (worker, store))
+        };
+        let skip = self.facts.incidents.iter().rfind(|skip| skip.what.is_skip() && is_rival(skip.process))?;
+        let asked =
+            self.facts.lock_waits.iter().rfind(|wait| wait.worker == skip.process && wait.from <= skip.at)?;
+        (asked.lock == lease.lock && lease.granted <= skip.at && lease.end(asked.from).is_none())
+            .then_some(skip)
     }
 
     /// Returns the numbers of the verdict that count the subject.

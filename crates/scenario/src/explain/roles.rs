@@ -302,7 +302,7 @@ impl Explainer<'_> {
         let Some((at, ending @ (Ending::Expired | Ending::Replaced))) = lease.end(self.activity.end) else {
             return false;
         };
-        let expiry = Entry { at, process: lease.worker, what: What::LeaseEnded(ending) };
+        let expiry = Entry { at, process: lease.worker, what: What::end_of(lease, ending) };
         changes.iter().any(|change| change.with() == Some(expiry))
     }
 
@@ -328,7 +328,8 @@ impl Explainer<'_> {
         let Some(idle) = self.assessor.wait_of(self.finding) else { return false };
         let is_in_wait = |change: &Change| {
             let Entry { at, what, .. } = change.earlier();
-            matches!(what, What::Granted | What::LeaseEnded(_)) && (idle.from..=idle.until).contains(&at)
+            matches!(what, What::Granted | What::LeaseEnded(_) | What::MinimumOver)
+                && (idle.from..=idle.until).contains(&at)
         };
         block.overlaps(idle.from, idle.until) && changes.iter().any(is_in_wait)
     }
@@ -345,7 +346,8 @@ impl Explainer<'_> {
             |with: Entry| with.at == at && !matches!(with.what, What::Wrote { .. } | What::Led { .. });
         let is_delay =
             |change: &Change| matches!(change, Change::Moved { with, without } if with.at > without.at);
-        let is_lease_end = |change: &&Change| matches!(change.earlier().what, What::LeaseEnded(_));
+        let is_lease_end =
+            |change: &&Change| matches!(change.earlier().what, What::LeaseEnded(_) | What::MinimumOver);
         let losses = || changes.iter().filter(|change| change.with().is_some_and(is_loss));
         // A later end of the lease can bring another successor.
         !losses().filter(is_lease_end).any(is_delay) && !losses().all(is_delay)

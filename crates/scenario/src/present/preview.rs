@@ -20,6 +20,8 @@ pub struct Preview {
     pub ends_early: bool,
     /// False if it ends early, or while a worker without the lock can add to its duplicates.
     pub is_complete: bool,
+    /// See [`Run::ends_during_work`](crate::Run::ends_during_work).
+    pub ends_during_work: bool,
     /// True if a store has applied an effect more than once.
     pub has_duplicates: bool,
     /// Ids of the faults that have found no target.
@@ -55,6 +57,7 @@ impl Trial {
             label: label(&assessor, rating, findings.first()),
             ends_early: assessment.ends_early(),
             is_complete: assessment.is_complete(&assessor.verdict),
+            ends_during_work: assessor.ends_during_work(),
             has_duplicates: assessor.verdict.duplicates > 0,
             missed_faults: missed.map(|block| run.topology.fault(block.fault).id.to_string()).collect(),
         })

@@ -47,6 +47,8 @@ pub struct Run {
     /// Time at which the simulation stopped because its budget was spent; `None` if it reached its
     /// horizon.
     pub stopped_at: Option<SimTime>,
+    /// True if the run ends while a job is under way, and not in a wait that is too long for a takeover.
+    pub ends_during_work: bool,
     /// Number of inputs that processes received.
     pub inputs_taken: u64,
     /// Listings of the workers. Empty until [`Run::describe`].
@@ -259,7 +261,8 @@ impl Run {
         Self {
             focus,
             basis,
-            terms: Terms::of(&scenario, &topology, &facts).with_unfinished_jobs(&assessor.activity),
+            terms: Terms::of(&scenario, &topology, &facts).with_unfinished_jobs(&assessor),
+            ends_during_work: assessor.ends_during_work(),
             scenario,
             topology,
             trace,

@@ -57,13 +57,19 @@ pub(crate) fn repeats(
 }
 
 /// Says how many effects a run without duplicates has applied; `None` if the document has no noun for any of them.
-pub(crate) fn applied_once(scenario: &Scenario, topology: &Topology, facts: &Facts) -> Option<String> {
+pub(crate) fn applied_once(
+    scenario: &Scenario,
+    topology: &Topology,
+    facts: &Facts,
+    is_unfinished: bool,
+) -> Option<String> {
+    let one = if is_unfinished { "1" } else { "The" };
     let stores: Vec<ProcessId> = topology.stores.iter().map(|(store, _)| *store).collect();
     let all = applied(scenario, topology, facts, &stores);
     all.iter().filter(|applied| applied.words.are_given).find_map(
         |Applied { words, writes }| match Tally::of(writes).all {
             0 => None,
-            1 => Some(format!("The {} was {} once", singular(words.many), words.done)),
+            1 => Some(format!("{one} {} was {} once", singular(words.many), words.done)),
             several => Some(format!("{} {} were {}, each once", count(several), words.many, words.done)),
         },
     )

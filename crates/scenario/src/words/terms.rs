@@ -8,8 +8,9 @@ use kernel::ProcessId;
 use stores::{ClaimMethod, Kind};
 
 use super::sentence::Phrase;
+use crate::judge::assessment::Assessor;
 use crate::judge::facts::{Facts, Write, WriteKind};
-use crate::judge::verdict::{Activity, unfinished_jobs};
+use crate::judge::verdict::unfinished_jobs;
 use crate::words::effects::repeats;
 use crate::words::phrases::{effect_words, quantity};
 use crate::world::topology::{Group, Topology};
@@ -51,6 +52,7 @@ pub struct StoreTerms {
     adds_effects: bool,
     repeats_by_item: bool,
     never_written: Vec<u32>,
+    has_work_left: bool,
 }
 
 /// Words for what a store checks, as it is set up.
@@ -171,6 +173,11 @@ impl StoreTerms {
         &self.never_written
     }
 
+    /// Returns true if the run ends before the work at the store, with which a worker would go on.
+    pub const fn has_work_left(&self) -> bool {
+        self.has_work_left
+    }
+
     /// Names the effects of the accepted writes: "customers charged".
     pub fn effects(&self) -> String {
         if self.are_given { format!("{} {}", self.noun, self.verb) } else { "items written".to_owned() }
@@ -246,6 +253,7 @@ impl Terms {
                 adds_effects: !is_updated && facts.writes.iter().any(has_effects),
                 repeats_by_item: store.kind != StoreKind::IdGenerator,
                 never_written: Vec::new(),
+                has_work_left: false,
             }
         };
         let uses_tokens = |store: &Store| match store.kind {
@@ -269,8 +277,12 @@ impl Terms {
         }
     }
 
-    /// Adds the items that are missing in the jobs which no worker will finish.
-    pub(crate) fn with_unfinished_jobs(mut self, activity: &Activity<'_>) -> Self {
+    /// Adds the items that are missing in the jobs which no worker will finish, and marks the stores whose work is under way.
+    pub(crate) fn with_unfinished_jobs(mut self, assessor: &Assessor<'_>) -> Self {
+        let (activity, work_left) = (&assessor.activity, assessor.work_left());
+        for store in &mut self.stores {
+            store.has_work_left = work_left.iter().any(|work| work.store == store.process);
+        }
         for job in unfinished_jobs(activity) {
             if let Some(store) = self.stores.iter_mut().find(|store| store.process == job.store) {
                 store.never_written = job.missing_items(activity.facts);

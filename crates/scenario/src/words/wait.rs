@@ -107,6 +107,9 @@ impl WaitWords<'_> {
         let mut workers: Vec<_> =
             blocked.chain[blocked.cycle?..].iter().map(|(_, wait)| wait.worker).collect();
         kernel::order::by_key(&mut workers, |worker| *worker);
+        if let [only] = workers[..] {
+            return Some(self.text(Reason::Blocked(only, Awaited::OwnLock)));
+        }
         let names: Vec<_> = workers.into_iter().map(|worker| self.run.name(worker)).collect();
         Some(Phrase::by(&join_words(&names, "and"), "wait for each other's locks, a deadlock"))
     }
@@ -123,6 +126,12 @@ impl WaitWords<'_> {
         match reason {
             Reason::Held(worker, holder, term) => self.held(worker, holder, term),
             Reason::Restarted { holder, leader } => new_leader(leader, &format!("{} {lease}", owner(holder))),
+            Reason::Blocked(worker, Awaited::OwnLock) => {
+                by(worker, &format!("asked for {lock} while it held it, and waited for itself"))
+            }
+            Reason::Blocked(worker, Awaited::Release) => {
+                by(worker, &format!("had acquired {lock} more often than it released it, and so kept it"))
+            }
             Reason::Blocked(worker, awaited) => {
                 by(worker, &format!("kept {lock} while it waited for {}", self.awaited(awaited)))
             }
@@ -215,6 +224,7 @@ impl WaitWords<'_> {
                 (of(worker, &format!("{lease} is still renewed")), "renewed")
             }
             Reason::Held(worker, _, Term::RenewedLate) => (of(worker, "late renewal"), "renewed"),
+            Reason::Held(worker, _, Term::Minimum) => (of(worker, "minimum time"), "minimum"),
             Reason::Unconfirmed => ("grants without a confirmation".to_owned(), "unconfirmed"),
             Reason::Held(worker, _, Term::Stretched) => {
                 (format!("a wrong clock stretches {}", of(worker, lease)), "stretched")
@@ -225,6 +235,7 @@ impl WaitWords<'_> {
                 (of(worker, "connection keeps the lock"), "connection")
             }
             Reason::Restarted { leader, .. } => (by(leader, "has restarted the lease"), "restarted"),
+            Reason::Blocked(worker, Awaited::Release) => (by(worker, "lacks a release"), "no release"),
             Reason::Blocked(worker, awaited) => {
                 (by(worker, &format!("waits for {}", self.awaited(awaited))), "blocked")
             }
@@ -276,6 +287,7 @@ impl WaitWords<'_> {
             Term::OutlastsRun(length) => format!("but its lease of {} still ran", rounded_length(length)),
             Term::RenewedLate => format!("but a late renewal had extended its {lease}"),
             Term::Stretched => format!("and the server's wrong clock stretched its {lease}"),
+            Term::Minimum => "but the lock stayed taken for its minimum time".to_owned(),
             Term::NoExpiry => "and its lock has no expiry".to_owned(),
             Term::Connection => "but the server kept the connection with its lock open".to_owned(),
             Term::SilentConnection => {
@@ -303,6 +315,8 @@ impl WaitWords<'_> {
         match awaited {
             Awaited::Lock(lock) => lock_name(self.run.scenario, lock),
             Awaited::Store(store) => self.run.name(store).to_owned(),
+            Awaited::OwnLock => "itself".to_owned(),
+            Awaited::Release => "a release".to_owned(),
         }
     }
 }

@@ -66,7 +66,7 @@ fn verbs(group: Group) -> &'static str {
         Group::Stores => "accepts rejects answers",
         Group::Workers | Group::Sweepers | Group::Others => {
             "requests waits wakes cancels acquires renews postpones fails loses checks sends shuts-down \
-             stops restarts finishes finds confirms skips"
+             stops restarts finishes acquires-again awaits-own keeps finds confirms skips"
         }
     }
 }
@@ -207,6 +207,7 @@ impl Writer<'_> {
             StopReason::Terminated => "terminated",
             StopReason::Taken => "taken",
             StopReason::Prefetched => "prefetched",
+            StopReason::AlreadyHeld => "already-held",
             StopReason::Gone(Removal::Acknowledged) => "acknowledged",
             StopReason::Gone(Removal::DeadLettered) => "dead-lettered",
         };
@@ -223,6 +224,11 @@ impl Writer<'_> {
             WorkerNote::Restarts { why } => format!("restarts {}", reason(why)),
             WorkerNote::Finished => "finishes".to_owned(),
             WorkerNote::Starts { left_out, period } => format!("begins-run {left_out} {}", optional(*period)),
+            WorkerNote::AcquiredAgain { lock, count } => format!("acquires-again {lock} {count}"),
+            WorkerNote::AwaitsOwnLock { lock } => format!("awaits-own {lock}"),
+            WorkerNote::KeptLock { lock, count, is_last } => {
+                format!("keeps {lock} {count} {}", u8::from(*is_last))
+            }
         })
     }
 
@@ -389,6 +395,11 @@ impl<'l> Values<'_, 'l> {
             }
         }
     }
+    fn lock(&mut self, known: &[&str]) -> locks::Key {
+        let lock = self.word();
+        self.require_name(known.is_empty() || known.contains(&lock), lock, "lock");
+        lock.into()
+    }
     fn reason(&mut self) -> StopReason {
         match self.word() {
             // The store's decision has the details.
@@ -397,6 +408,7 @@ impl<'l> Values<'_, 'l> {
             "terminated" => StopReason::Terminated,
             "taken" => StopReason::Taken,
             "prefetched" => StopReason::Prefetched,
+            "already-held" => StopReason::AlreadyHeld,
             "acknowledged" => StopReason::Gone(Removal::Acknowledged),
             "dead-lettered" => StopReason::Gone(Removal::DeadLettered),
             word => {
@@ -532,6 +544,14 @@ impl<'a> Reader<'a> {
             "stops" => WorkerNote::Stopped { why: values.reason() },
             "restarts" => WorkerNote::Restarts { why: values.reason() },
             "finishes" => WorkerNote::Finished,
+            "acquires-again" => {
+                WorkerNote::AcquiredAgain { lock: values.lock(&self.locks), count: values.small() }
+            }
+            "awaits-own" => WorkerNote::AwaitsOwnLock { lock: values.lock(&self.locks) },
+            "keeps" => {
+                let (lock, count) = (values.lock(&self.locks), values.small());
+                WorkerNote::KeptLock { lock, count, is_last: values.at_most(1, "0 or 1") == 1 }
+            }
             "begins-run" => {
                 let left_out = values.at_most(u32::MAX.into(), "a number") as u32;
                 let period = if values.has_more() { values.optional() } else { None };
@@ -587,9 +607,7 @@ fn lock_note(verb: &str, known_locks: &[&str], values: &mut Values<'_, '_>) -> O
         let leases = std::iter::from_fn(|| values.has_more().then(|| LeaseId(values.number())));
         return Some(LockNote::Restarted { leases: leases.collect() });
     }
-    let lock = values.word();
-    values.require_name(known_locks.is_empty() || known_locks.contains(&lock), lock, "lock");
-    let lock: locks::Key = lock.into();
+    let lock = values.lock(known_locks);
     Some(match verb {
         "requests" => LockNote::AcquireStarted { lock },
         "cancels" => LockNote::AcquireCanceled { lock },

@@ -158,6 +158,7 @@ fn ending(builder: &mut LayoutBuilder<'_>, lease: &Lease, until: SimTime) {
     let text = match how {
         Ending::Replaced if is_retaken => "acquired again",
         Ending::Expired if builder.scene.terms.is_queue => "times out",
+        Ending::Expired if lease.kept_since.is_some() => "minimum time over",
         Ending::Expired => "expires",
         Ending::Released => "released",
         Ending::Replaced => "taken over",

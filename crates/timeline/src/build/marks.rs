@@ -192,6 +192,8 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
         IncidentKind::Finished => (MarkKind::Finished, MarkTone::Normal, "done"),
         IncidentKind::Woken { .. } => (MarkKind::Woken, MarkTone::Normal, ""),
         IncidentKind::Read { stale: true, .. } => (MarkKind::StaleRead, MarkTone::Harmful, "stale read"),
+        IncidentKind::AwaitsOwnLock { .. } => (MarkKind::Skipped, MarkTone::Normal, "waits for itself"),
+        IncidentKind::KeptLock { .. } => (MarkKind::Skipped, MarkTone::Normal, "releases once"),
         IncidentKind::Restored => (MarkKind::Restored, MarkTone::Normal, "restored"),
         IncidentKind::RowLocked { .. } => (MarkKind::Woken, MarkTone::Normal, ""),
         IncidentKind::RowAwaited { .. } => (MarkKind::Skipped, MarkTone::Normal, ""),
@@ -204,6 +206,7 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
         IncidentKind::Restarts { .. } => (MarkKind::Stopped, MarkTone::Normal, "restarts"),
         IncidentKind::Read { stale: false, .. }
         | IncidentKind::LockHeld { .. }
+        | IncidentKind::AcquiredAgain { .. }
         | IncidentKind::RenewedForOther { .. }
         | IncidentKind::Replayed { .. }
         | IncidentKind::PutOff { .. }

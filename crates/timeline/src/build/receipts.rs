@@ -227,7 +227,8 @@ fn caption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     let Some(first) = in_row(builder, store.index, false).next() else { return };
     // Beside a receipt, the words would make its number read as a count.
     let below = Point { x: first.rect.x.max(store.data.x), y: store.below_data() };
-    builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &[&store.terms.effects()], &|_| vec![below]);
+    let text = store.terms.effects() + if store.terms.has_work_left() { " so far" } else { "" };
+    builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &[&text], &|_| vec![below]);
 }
 
 /// Names the damage beside the repeats or under their line, or else near `x` in their row. If that is full, the words

@@ -164,10 +164,11 @@ pub fn describe_receipts(scene: &Scene<'_>) -> String {
         let [first, again] = [false, true]
             .map(|are_repeats| listed(scene, Items::of(scene, store.process, are_repeats, &is_shown)));
         let name = scene.topology.name(store.process);
+        let so_far = if store.has_work_left() { " so far" } else { "" };
         if !again.is_empty() {
-            sentences.push(format!("{name} accepted {first}, and again {again}."));
+            sentences.push(format!("{name} accepted {first}, and again {again}{so_far}."));
         } else if !first.is_empty() {
-            sentences.push(format!("{name} accepted {first}."));
+            sentences.push(format!("{name} accepted {first}{so_far}."));
         }
         if let Some(missing) = Items::never_written(scene, store).reduce(Items::followed_by) {
             sentences.push(format!("{name} never got {}.", missing.text()));

@@ -166,6 +166,11 @@ fn incident(scene: &Scene<'_>, what: &IncidentKind) -> String {
             format!("finds that {} holds the lock", name(scene, *holder))
         }
         IncidentKind::RenewedForOther { holder } => format!("renews the lease of {}", name(scene, *holder)),
+        IncidentKind::AcquiredAgain { .. } => "acquires the lock that it holds".to_string(),
+        IncidentKind::AwaitsOwnLock { .. } => "asks for the lock that it holds, and waits".to_string(),
+        IncidentKind::KeptLock { .. } => {
+            "releases one of several acquisitions, and keeps the lock".to_string()
+        }
         IncidentKind::PlaceLost { .. } => "has lost its lease while it waited".to_string(),
         IncidentKind::Woken { .. } => "wakes: the lock may be free".to_string(),
         IncidentKind::Read { from, stale } => {

@@ -18,6 +18,7 @@ mod regions;
 mod renewals;
 mod restarts;
 mod schedules;
+mod second_acquire;
 mod sentinels;
 mod shutdowns;
 mod zookeeper;

@@ -3,7 +3,9 @@
 mod agreement;
 mod attribution;
 mod banners;
+mod early_ends;
 mod effects;
+mod endings;
 mod examples;
 mod mechanisms;
 mod pictured;

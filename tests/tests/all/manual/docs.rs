@@ -239,10 +239,13 @@ fn every_rule_has_a_section() {
 
 #[test]
 fn the_tables_of_client_libraries_are_those_of_their_files() {
-    use crate::manual::product_tables::{behavior, evidence, presets, stand_ins};
-    for (name, table) in
-        [("products", presets() + &stand_ins()), ("behavior", behavior()), ("evidence", evidence())]
-    {
+    use crate::manual::product_tables::{behavior, evidence, presets, second_acquire, stand_ins};
+    for (name, table) in [
+        ("products", presets() + &stand_ins()),
+        ("behavior", behavior()),
+        ("second acquire", second_acquire()),
+        ("evidence", evidence()),
+    ] {
         let begin = format!("<!-- {name}: made by `UPDATE=1 cargo test --test all docs::` -->");
         // The tables are in one file, so one test rewrites them.
         check_generated("docs/models/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);

@@ -5,8 +5,10 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use document::product::Preset;
+use document::model::{Client, KINDS};
+use document::product::{Preset, SecondAcquire};
 use document::{Table, Value};
+use fencepost_tests::documents::untitled;
 use fencepost_tests::golden::joined_rows;
 
 pub(crate) const QUESTIONS: [&str; 5] =
@@ -100,6 +102,39 @@ pub(crate) fn behavior() -> String {
             QUESTIONS.map(cell).into()
         },
     )
+}
+
+/// Returns each kind of lock without a preset, and then each preset on each of its kinds.
+pub(crate) fn kinds_and_presets() -> impl Iterator<Item = (&'static str, Option<Preset>)> {
+    let presets =
+        Preset::all().flat_map(|preset| preset.services().iter().map(move |kind| (*kind, Some(preset))));
+    KINDS.iter().map(|kind| (kind.name, None)).chain(presets)
+}
+
+pub(crate) fn second_acquire() -> String {
+    const WORKER: &str = "duration = '1m'\nworker = [{ name = 'A', program = [{ acquire = 'job' }] }]";
+    let mut rows = [
+        (SecondAcquire::Counts, "**counts**: each acquisition needs its own release"),
+        (SecondAcquire::Returns, "**returns**: the first release frees the lock"),
+        (SecondAcquire::Waits, "**waits** until the worker's own grant has ended"),
+        (SecondAcquire::Fails, "**fails**: the worker stops, and releases the lock"),
+    ]
+    .map(|(answer, text)| (answer, text, [Vec::new(), Vec::new()]));
+    for (kind, preset) in kinds_and_presets() {
+        let client = Vec::from_iter(preset.map(|preset| ("worker.A.client", preset.name())));
+        let scenario =
+            untitled(&format!("lock = {{ kind = '{kind}' }}\n{WORKER}"), &client).scenario().unwrap();
+        let answer = Client::of(&scenario, &scenario.worker[0]).second_acquire();
+        let (.., columns) = rows.iter_mut().find(|row| row.0 == answer).unwrap();
+        let names = &mut columns[usize::from(preset.is_some())];
+        names.push(format!("`{}`", preset.map_or(kind, Preset::name)));
+        names.dedup();
+    }
+    let rows = rows.map(|(_, text, [kinds, presets])| {
+        format!("| {text} | {} | {} |\n", kinds.join(", "), presets.join(", "))
+    });
+    "| the second `acquire` | `lock.kind` without a preset | `client` |\n|---|---|---|\n".to_owned()
+        + &rows.concat()
 }
 
 pub(crate) fn evidence() -> String {

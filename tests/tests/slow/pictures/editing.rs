@@ -57,7 +57,8 @@ impl Page {
         let counted = |document: &Rc<ValidDocument>| {
             let run = simulate(&document.scenario);
             if self.simulations.replace(self.simulations.get() + 1) == 0 {
-                self.was_complete.set(run.assessment.is_complete(&run.verdict));
+                self.was_complete
+                    .set(!explore::Continued::is_needed(&document.rewound().unwrap().scenario, &run));
             }
             Some(run)
         };

@@ -397,7 +397,20 @@ fn gaps(run: &Run) -> (Span, Span) {
             let is_blocked = |holder| {
                 let for_store =
                     |wait: &StoreWait| wait.worker == holder && covers(wait.from, wait.until, stretch);
-                run.facts.store_waits.iter().any(for_store)
+                let is_left_over = run.facts.leftover_holds.iter().any(|hold| {
+                    let belief = &run.facts.beliefs[hold.belief];
+                    (belief.worker, &*belief.lock) == (holder, &*lock)
+                        && covers(hold.from, hold.until, stretch)
+                        && covers(belief.from, belief.ended.map(|(at, _)| at), stretch)
+                });
+                let waits_for_itself = run.facts.lock_waits.iter().any(|wait| {
+                    wait.is_for_own_lock
+                        && (wait.worker, &*wait.lock) == (holder, &*lock)
+                        && covers(wait.from, wait.until, stretch)
+                });
+                is_left_over
+                    || waits_for_itself
+                    || run.facts.store_waits.iter().any(for_store)
                     || run.facts.lock_waits.iter().any(|wait| {
                         wait.worker == holder
                             && *wait.lock != *lock

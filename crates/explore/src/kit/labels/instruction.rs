@@ -3,7 +3,7 @@
 use document::Document;
 use document::model::{Fault, FaultKind, PausePoint, Step};
 use document::text::{exact_instant, length, rounded_length};
-use kernel::ProcessId;
+use kernel::{ProcessId, Span};
 use scenario::Run;
 use scenario::facts::{Block, SentWrite};
 use scenario::listing::{Position, Program, programs};
@@ -32,8 +32,10 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
     let holder = run.facts.beliefs.iter().rfind(|belief| {
         belief.from <= block.from && belief.ended.is_none_or(|(ended, _)| ended >= block.from)
     });
+    // A signal takes its worker to the shutdown steps at once.
+    let lead = if fault.kind == FaultKind::Terminate { Span::from_micros(1) } else { Span::ZERO };
     let meanwhile = programs.iter().find_map(|program| {
-        let positions = program.positions(run, block.from);
+        let positions = program.positions(run, block.from.saturating_sub(lead));
         let position =
             positions.into_iter().find(|position| Some(position.worker) == holder.map(|it| it.worker))?;
         Some(format!(", while {} is {}", run.name(position.worker), place(program, position, false)))
@@ -63,13 +65,15 @@ fn place(program: &Program, position: Position, is_held_back: bool) -> String {
     if !is_held_back && let Some(own) = own {
         return format!("at {own}");
     }
-    let before = (0..position.line).rev().find_map(named);
-    let after = (position.line..program.lines.len()).find_map(named);
-    match (before, after) {
+    // The shutdown steps do not follow the last line of the program.
+    let (count, line) = (program.lines.len(), position.line);
+    let heading = program.lines.iter().position(|line| line.step.is_none()).unwrap_or(count);
+    let (first, end) = if line < heading { (0, heading) } else { (heading, count) };
+    match ((first..line).rev().find_map(named), (line..end).find_map(named)) {
         (Some(before), Some(after)) => format!("between {before} and {after}"),
         (Some(before), None) => format!("after {before}"),
         (None, Some(after)) => format!("before {after}"),
-        (None, None) => format!("at line {}", position.line + 1),
+        (None, None) => format!("at line {}", line + 1),
     }
 }
 

@@ -1,10 +1,10 @@
 //! Continues a run as far as its result needs. Drops, drags and their bands all use this rule, so they agree.
 
 use document::limits::HORIZON_MAX;
-use document::model::{At, Scenario};
+use document::model::{At, Scenario, time_in};
 use document::{Document, Dur, Problem, Value};
 use kernel::Span;
-use scenario::{Preview, Trial};
+use scenario::{Preview, Run, Trial};
 
 use super::sizes;
 
@@ -54,20 +54,29 @@ impl Continued {
         Self { duration, preview: None, is_longer: duration > own }
     }
 
+    /// Returns true if [`Self::to_result`] can be longer than this `run` of the scenario [past its faults](Self::past_faults).
+    pub fn is_needed(scenario: &Scenario, run: &Run) -> bool {
+        !run.assessment.is_complete(&run.verdict) || (run.ends_during_work && has_room_for_work(scenario))
+    }
+
     /// Returns the first duration [past the faults](Self::past_faults) at which the run has its result, with all its
-    /// duplicates unless they go on for ever. A run that does not get a result ends just past its faults.
+    /// duplicates unless they go on for ever, and with all its work if the scenario's duration has room for that without
+    /// faults. A run that does not get a result ends just past its faults.
     pub fn to_result(scenario: &Scenario) -> Self {
         let least = Self::past_faults(scenario);
         let mut trial = Trial::with_budget(scenario, STEPS_MAX);
         trial.lengthen(least.duration);
         let mut best = Self { preview: trial.preview(), ..least };
+        let awaits_work = has_room_for_work(scenario);
+        let is_over = |run: &Preview| run.is_complete && !(awaits_work && run.ends_during_work);
         for percent in LONGER_PERCENT {
-            let Some(known) = best.preview.as_ref().filter(|known| !known.is_complete) else { break };
+            let Some(known) = best.preview.as_ref().filter(|known| !is_over(known)) else { break };
             let duration = sizes::rounded_up(least.duration.scaled(percent, 100)).min(HORIZON_MAX);
             trial.lengthen(duration);
             let Some(longer) = trial.preview() else { break };
-            let is_first_result = known.ends_early && !longer.ends_early;
-            if is_first_result || longer.is_complete {
+            let is_first_result =
+                (known.ends_early && !longer.ends_early) || (!known.is_complete && longer.is_complete);
+            if is_first_result || is_over(&longer) {
                 best = Self { duration, preview: Some(longer), is_longer: true };
             }
         }
@@ -88,4 +97,12 @@ impl Continued {
 
 fn limit(scenario: &Scenario) -> Span {
     (scenario.duration.0 + sizes::takeover(scenario) + sizes::succession(&scenario.lock)).times(Trial::LONGER)
+}
+
+/// Returns false if the scenario is written to end during its work: a program takes longer than the duration, or a
+/// schedule starts it again and again.
+fn has_room_for_work(scenario: &Scenario) -> bool {
+    scenario.worker.iter().all(|worker| {
+        worker.every.is_none() && time_in(worker.program.as_deref().unwrap_or_default()) < scenario.duration.0
+    })
 }

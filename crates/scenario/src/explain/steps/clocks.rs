@@ -52,7 +52,7 @@ impl Explainer<'_> {
             return None;
         }
         match fact.event {
-            Event::LeaseEnded(Ending::Expired) | Event::Replaced { .. } => {
+            Event::LeaseEnded(Ending::Expired) | Event::MinimumOver { .. } | Event::Replaced { .. } => {
                 self.reading_at_end().filter(|reading| reading.at == fact.at)
             }
             Event::Checked { passed: true, was_lost: true } if self.time_left(fact.at).is_some() => {

@@ -5,7 +5,7 @@ use kernel::{ProcessId, SimTime, Span};
 use crate::explain::candidates::Cause;
 use crate::explain::leaders::NewLeader;
 use crate::judge::facts::{
-    Block, Candidates, Ending, ExpiredEntry, Incident, Lease, LockDelay, StaleRead, Write,
+    Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, Write,
 };
 use crate::judge::verdict::{Hold, Wait};
 
@@ -62,6 +62,10 @@ pub(crate) enum Event<'a> {
         still_waits: bool,
     },
     LeaseEnded(Ending),
+    /// The lock stayed taken for its minimum time, after the worker's release at this instant.
+    MinimumOver {
+        released: SimTime,
+    },
     /// This worker replaced the lease of the process. `was_valid` is true if that was running and in time.
     Replaced {
         by: ProcessId,
@@ -91,6 +95,8 @@ pub(crate) enum Event<'a> {
     WorkedOn,
     /// The holder of this lock waited for another lock or for a store.
     Blocked(&'a str, Wait<'a>),
+    /// The worker asked for a lock that it held. It waited, stopped, or lost the lock by its next release.
+    SecondAcquire(&'a IncidentKind),
     Waited,
     SkippedRuns(u64),
     /// The worker's program ended. `rejected` is its last write, if the store did not accept that.

@@ -21,6 +21,7 @@ impl Steps<'_> {
             }
         }
         let mut blocks = [self.causes.clone(), explainer.blocks_of(influences)].concat();
+        blocks.extend(explainer.rest_of_outage(&blocks));
         kernel::order::by_key(&mut blocks, |block| block.record);
 
         let (further, blocks): (Vec<&Block>, Vec<&Block>) =

@@ -7,7 +7,6 @@ use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
 use crate::explain::wait::Stop;
-use crate::judge::assessment::minimum_hold;
 use crate::judge::facts::{Belief, Ending, Lease, Loss, Write};
 use crate::judge::verdict::LostBy;
 
@@ -176,6 +175,9 @@ impl<'a> Steps<'a> {
         if is_fault || is_after_outcome {
             return None;
         }
+        if let (Ending::Expired, Some(released)) = (ending, lease.kept_since) {
+            return Some(Fact { at, process, event: Event::MinimumOver { released } });
+        }
         if ending != Ending::Replaced {
             return Some(Fact { at, process, event: Event::LeaseEnded(ending) });
         }
@@ -230,7 +232,7 @@ impl<'a> Explainer<'a> {
         };
         lease.ended.is_some_and(|(ended, ending)| ending != Ending::Released && at < ended)
             && self.facts.acknowledged_late(&belief.lock).is_none()
-            && minimum_hold(self.activity, self.scenario, lease).is_none()
+            && lease.kept_since.is_none()
     }
 
     /// Returns how a holder came to give up a grant that had not ended.

@@ -125,6 +125,7 @@ impl<'a> Explainer<'a> {
         steps.requeue();
         steps.dead_letter();
         steps.other_workers();
+        steps.second_acquire();
         steps.mechanisms();
         steps.followed();
         steps.missing_votes();

@@ -48,6 +48,36 @@ impl<'a> Steps<'a> {
         }
     }
 
+    /// Adds the first request for a held lock that has changed the course of its worker, unless a step says it.
+    pub(super) fn second_acquire(&mut self) {
+        let Explainer { facts, subject, outcome, .. } = self.explainer;
+        let writes_after_release = |worker, at| {
+            facts
+                .writes
+                .iter()
+                .any(|write| write.worker == worker && write.sent >= at && write.under.is_none())
+        };
+        let found = facts.incidents.iter().find(|one| {
+            let has_consequence = match &one.what {
+                IncidentKind::AwaitsOwnLock { .. } => true,
+                IncidentKind::Stopped { why } => why == IncidentKind::ALREADY_HELD,
+                IncidentKind::AcquiredAgain { count: 1, .. } => writes_after_release(one.process, one.at),
+                _ => false,
+            };
+            let is_of_subject = subject.worker == Some(one.process) && one.at <= subject.at;
+            has_consequence && (is_of_subject || outcome == Outcome::Uneventful)
+        });
+        let Some(request) = found else { return };
+        let is_told = self.all.iter().any(|step| {
+            (step.fact.process, step.fact.at) == (request.process, request.at)
+                && matches!(step.fact.event, Event::Blocked(..) | Event::ProgramEnded { .. })
+        });
+        if !is_told {
+            self.add(Rank::Cause, request.at, request.process, Event::SecondAcquire(&request.what)).is_link =
+                true;
+        }
+    }
+
     /// Adds why the workers that could have gone on with the work did not.
     pub(super) fn other_workers(&mut self) {
         match self.explainer.outcome {

@@ -123,7 +123,11 @@ impl<'a> Grant<'a> {
             Some(Reason::Restarted { holder: lease.worker, leader: deadline.server })
         } else if stretched_from.is_some_and(|from| from <= at) {
             held(Term::Stretched)
-        } else if run.activity.facts.late_renewal(lease) == Some(deadline) {
+        } else if lease.kept_since.is_some() && lease.deadlines.last() == Some(deadline) {
+            held(Term::Minimum)
+        } else if run.activity.facts.late_renewal(lease) == Some(deadline)
+            || (is_renewed_meanwhile && !self.can_renew(deadline.set))
+        {
             held(Term::RenewedLate)
         } else if is_renewed_meanwhile {
             held(Term::Renewed)
@@ -132,6 +136,19 @@ impl<'a> Grant<'a> {
         } else {
             held(Term::Runs)
         }
+    }
+
+    /// Returns false if the holder's client sends no renewal at an instant. One that takes effect then was sent earlier.
+    fn can_renew(&self, at: SimTime) -> bool {
+        let (Activity { facts, topology, .. }, lease) = (&self.run.activity, self.lease);
+        let client = topology.sidecar_of(lease.worker).unwrap_or(lease.worker);
+        let belief =
+            lease.beliefs.iter().map(|index| &facts.beliefs[*index]).rfind(|belief| belief.from <= at);
+        let has_left = matches!(
+            belief.and_then(|belief| belief.ended),
+            Some((end, Loss::Crashed | Loss::Abandoned | Loss::Released)) if end <= at
+        );
+        !has_left && Stop::of(self.run, client, at).is_none()
     }
 
     /// Returns the instant at which a correct clock would have reached a deadline, if the server's is clearly later.

@@ -14,7 +14,7 @@ pub(crate) enum Reason<'a> {
         holder: ProcessId,
         leader: ProcessId,
     },
-    /// This holder waits for another lock or for a store.
+    /// This holder waits for a lock or for a store, or lacks a release.
     Blocked(ProcessId, Awaited<'a>),
     /// The transaction of this worker has the row lock.
     RowLocked(ProcessId),
@@ -117,10 +117,12 @@ pub(crate) enum Term {
     OutlastsRun(Span),
     /// It would be over, but the server's clock is slow, or has jumped back.
     Stretched,
-    /// Its last renewal arrived after its holder had given up.
+    /// Its last renewal took effect after its client had given up or stopped.
     RenewedLate,
     /// It was renewed after its holder had stopped working.
     Renewed,
+    /// It was released, and lasts for the rest of its minimum time.
+    Minimum,
     NoExpiry,
     /// It lasts as long as a connection.
     Connection,

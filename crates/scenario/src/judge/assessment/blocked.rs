@@ -38,7 +38,11 @@ impl<'a> Assessor<'a> {
             && let Some(wait) = wait_of_holder(lock)
         {
             blocked.chain.push((lock, wait));
-            let Awaited::Lock(next) = wait.awaited else { break };
+            let next = match wait.awaited {
+                Awaited::Lock(next) => next,
+                Awaited::OwnLock => lock,
+                Awaited::Store(_) | Awaited::Release => break,
+            };
             blocked.cycle = blocked.chain.iter().position(|(held, _)| *held == next);
             lock = next;
         }

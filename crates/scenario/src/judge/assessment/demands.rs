@@ -3,7 +3,7 @@
 use document::model::Scenario;
 use kernel::{ProcessId, SimTime};
 
-use crate::judge::facts::{Incident, IncidentKind, Lease, Loss, RowState};
+use crate::judge::facts::{Incident, IncidentKind, Lease, RowState};
 use crate::judge::verdict::{Activity, Period, without};
 use crate::world::topology::Group;
 
@@ -43,7 +43,7 @@ pub(crate) fn demands(activity: &Activity<'_>, scenario: &Scenario, lock: &str) 
         {
             // Some services record an expiry only when the next worker asks.
             let expiry = lease.deadlines.last().map_or(*end, |deadline| deadline.until);
-            let from = minimum_hold(activity, scenario, lease).map_or(skip.at, |until| until.max(skip.at));
+            let from = minimum_hold(lease).map_or(skip.at, |until| until.max(skip.at));
             let period = (from, lease.ended.map_or(*end, |(at, _)| at).min(expiry));
             let free_at = lease.ended.map_or(expiry, |(at, _)| at.min(expiry));
             if misses_run(activity, scenario, lock, skip, free_at) {
@@ -98,9 +98,7 @@ fn misses_run(
 }
 
 /// Returns the time until which a holder that has finished keeps its lock on purpose.
-pub(crate) fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> Option<SimTime> {
-    let holder = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(lease.worker))?;
-    let (released, how) = activity.facts.beliefs[*lease.beliefs.last()?].ended?;
-    let deadline = lease.deadlines.last().filter(|last| how == Loss::Released && last.set >= released)?;
-    holder.hold_at_least.map(|_| lease.ended.map_or(deadline.until, |(at, _)| at))
+fn minimum_hold(lease: &Lease) -> Option<SimTime> {
+    let deadline = lease.kept_since.and(lease.deadlines.last())?;
+    Some(lease.ended.map_or(deadline.until, |(at, _)| at))
 }

@@ -14,6 +14,7 @@ mod starved;
 mod tally;
 mod unjudged;
 mod updates;
+mod work_left;
 
 use document::model::Scenario;
 pub use document::model::{Availability, Data};
@@ -22,7 +23,7 @@ use kernel::{ProcessId, Span};
 pub(crate) use self::availability::{Idle, has_only_leaders, unblocked};
 pub use self::colour::Colour;
 pub(crate) use self::colour::Rating;
-pub(crate) use self::demands::{DemandKind, demands, minimum_hold};
+pub(crate) use self::demands::{DemandKind, demands};
 pub(crate) use self::finding::{Finding, Findings, NOTABLE_IDLE};
 pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;

@@ -205,7 +205,7 @@ impl Assessor<'_> {
     }
 
     /// Returns true if a worker will do nothing more, or only polls for work that is done.
-    fn is_over(&self, process: ProcessId, worker: &Worker) -> bool {
+    pub(super) fn is_over(&self, process: ProcessId, worker: &Worker) -> bool {
         let Activity { facts, topology, .. } = &self.activity;
         let has_read_that_work_is_done = || {
             let Step::Take(step) = worker.program.as_ref()?.first()? else { return None };
@@ -261,9 +261,9 @@ impl Assessor<'_> {
     }
 
     /// Returns false if the stores have decided as many different writes of the worker's current pass
-    /// as its steps have.
-    pub(crate) fn has_writes_left(&self, process: ProcessId) -> bool {
-        let (facts, Some(worker)) = (self.activity.facts, self.worker(process)) else { return false };
+    /// as these steps have.
+    pub(super) fn has_undecided_steps(&self, process: ProcessId, lists: &[&Option<Vec<Step>>]) -> bool {
+        let facts = self.activity.facts;
         let begun = facts.incidents.iter().rfind(|start| {
             start.process == process
                 && matches!(
@@ -284,8 +284,13 @@ impl Assessor<'_> {
             .collect();
         kernel::order::by_key(&mut steps, |step| *step);
         steps.dedup();
-        let [program, shutdown] =
-            [&worker.program, &worker.shutdown].map(|steps| writes_in(steps.as_deref().unwrap_or_default()));
+        let writes = lists.iter().map(|steps| writes_in(steps.as_deref().unwrap_or_default()));
+        (steps.len() as u64) < writes.fold(0, u64::saturating_add)
+    }
+
+    /// Returns true if a worker's program or shutdown has a write left, or if the worker can send one again.
+    pub(crate) fn has_writes_left(&self, process: ProcessId) -> bool {
+        let (facts, Some(worker)) = (self.activity.facts, self.worker(process)) else { return false };
         // A worker without an answer sends its last write again.
         let last = facts.sent_writes.iter().rfind(|write| write.worker == process);
         let may_resend = || {
@@ -298,7 +303,7 @@ impl Assessor<'_> {
                 woke.map_or(last.at, |woke| woke.at.max(last.at)) + timeout.times(2) > self.activity.end
             })
         };
-        (steps.len() as u64) < program.saturating_add(shutdown)
+        self.has_undecided_steps(process, &[&worker.program, &worker.shutdown])
             || (!self.activity.is_final(process) && may_resend())
     }
 

@@ -91,6 +91,19 @@ pub struct LockWait {
     pub from: SimTime,
     /// End of the wait; `None` if it lasts until the end of the simulation.
     pub until: Option<SimTime>,
+    /// True if the worker held the lock when it asked for it.
+    pub is_for_own_lock: bool,
+}
+
+/// Time in which a worker has a lock only because it has acquired it more often than its program releases it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LeftoverHold {
+    /// Index in [`Facts::beliefs`](super::Facts::beliefs).
+    pub belief: usize,
+    /// Time of the program's last release.
+    pub from: SimTime,
+    /// Time at which the worker had a use for the lock again, if it had.
+    pub until: Option<SimTime>,
 }
 
 /// The workers that waited for a lock when a lease ended.

@@ -81,6 +81,20 @@ pub enum IncidentKind {
         /// saw.
         is_record: bool,
     },
+    /// A worker acquired a lock that it held.
+    AcquiredAgain {
+        lock: Rc<str>,
+        /// Number of releases that it takes to free the lock.
+        count: u32,
+    },
+    /// A worker asked for a lock that it held, and waits.
+    AwaitsOwnLock { lock: Rc<str> },
+    /// A worker released one of several acquisitions, and so kept its lock.
+    KeptLock {
+        lock: Rc<str>,
+        /// Number of releases that it still takes to free the lock.
+        count: u32,
+    },
     /// A worker's renewal extended the lease of another worker.
     RenewedForOther { holder: ProcessId },
     /// A waiting worker learned that the lease with which it waits is gone.
@@ -166,6 +180,10 @@ impl IncidentKind {
     pub(crate) const TERMINATED: &str = "it was asked to stop";
     /// Reason of a worker that stops because its lease is over by its own clock.
     pub(crate) const STOP_TIME: &str = "stop time reached";
+    /// Reason of a worker whose client refuses a request for a lock that it holds.
+    pub(crate) const ALREADY_HELD: &str = "it already held the lock, so its second request failed";
+    /// Reason of a worker that has learned from the lock service that its grant is gone.
+    pub(crate) const LOST: &str = "it lost the lock";
     /// Reason of a worker that stops because it does not wait for a held lock.
     pub(crate) const SKIPPED: &str = "another worker holds the lock";
     /// Reason of a scheduled job that leaves out its run because the lock service does not answer.

@@ -46,6 +46,9 @@ pub struct Lease {
     pub end_record: RecordId,
     /// Server that recorded the end; [`ProcessId::NONE`] if the lease has not ended.
     pub ended_by: ProcessId,
+    /// Time of a release that has left the lock taken for the rest of the holder's `hold_at_least`. The last deadline is
+    /// then the end of that minimum time.
+    pub kept_since: Option<SimTime>,
 }
 
 /// A grant on one of several independent servers, such as a key of Redlock.
@@ -212,6 +215,18 @@ pub(crate) struct LockDelay {
 }
 
 impl Facts {
+    /// Sets [`Lease::kept_since`]. A service takes such a release for a renewal.
+    pub(super) fn find_minimum_holds(&mut self, scenario: &Scenario, topology: &Topology) {
+        for worker in scenario.worker.iter().filter(|worker| worker.hold_at_least.is_some()) {
+            for lease in self.leases.iter_mut().filter(|lease| topology.name(lease.worker) == worker.name) {
+                let ended = lease.beliefs.last().and_then(|last| self.beliefs[*last].ended);
+                if let (Some((at, Loss::Released)), Some(last)) = (ended, lease.deadlines.last()) {
+                    lease.kept_since = (last.by == DeadlineBy::Renewal && at <= last.set).then_some(at);
+                }
+            }
+        }
+    }
+
     /// Returns the lock-delay that followed a lease. Its length is a setting of the holder's client.
     pub(crate) fn lock_delay(
         &self,

@@ -23,7 +23,7 @@ use crate::world::topology::Job;
 
 pub use ::stores::RowState;
 pub(crate) use beliefs::Candidates;
-pub use beliefs::{Belief, LockWait, Loss, Stop};
+pub use beliefs::{Belief, LeftoverHold, LockWait, Loss, Stop};
 pub(crate) use clocks::is_timed_by_workers;
 pub use clocks::{Clocks, WrongClock};
 pub use failovers::{Failover, LeaseFate, Succession, failovers};
@@ -56,6 +56,8 @@ pub struct Facts {
     pub beliefs: Vec<Belief>,
     /// Times during which workers waited for a lock.
     pub lock_waits: Vec<LockWait>,
+    /// Times during which workers kept a lock after their last release.
+    pub leftover_holds: Vec<LeftoverHold>,
     /// Writes in the order in which the stores decided them.
     pub writes: Vec<Write>,
     /// Writes in the order in which the workers sent them.

@@ -21,7 +21,7 @@ pub(crate) use self::schedules::Missed;
 pub(crate) use self::times::instant_work;
 use self::times::{Times, times};
 pub(crate) use self::waits::{Awaited, Wait, waits, without_waits};
-pub(crate) use self::work::{UnfinishedJob, last_claim, unfinished_jobs};
+pub(crate) use self::work::{UnfinishedJob, last_claim, unfinished_jobs, waits_forever};
 use crate::judge::facts::{Belief, Ending, Facts, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
 use crate::world::topology::{Group, Topology};
 

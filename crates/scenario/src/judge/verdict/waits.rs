@@ -1,4 +1,4 @@
-//! Determines when holders cannot work because they wait for another lock or for a store.
+//! Determines when holders cannot work because they wait for a lock or for a store, or have no work left under theirs.
 
 use kernel::{ProcessId, SimTime, Span};
 
@@ -21,6 +21,10 @@ pub(crate) struct Wait<'a> {
 pub(crate) enum Awaited<'a> {
     Lock(&'a str),
     Store(ProcessId),
+    /// The lock that the worker holds, and has asked for again.
+    OwnLock,
+    /// A release that the program lacks: it has acquired its lock more often than it releases it.
+    Release,
 }
 
 /// Returns the waits that keep a holder of `lock` from working.
@@ -31,7 +35,15 @@ pub(crate) fn waits<'a>(facts: &'a Facts, lock: &str, end: SimTime) -> Vec<Wait<
     let others = others.map(|other| wait(other.worker, Awaited::Lock(&other.lock), other.from, other.until));
     let stores =
         facts.store_waits.iter().map(|one| wait(one.worker, Awaited::Store(one.store), one.from, one.until));
-    others.filter(|other| other.until.since(other.from) > ACQUISITION).chain(stores).collect()
+    let own = facts.lock_waits.iter().filter(|own| own.is_for_own_lock && *own.lock == *lock);
+    let own = own.map(|own| wait(own.worker, Awaited::OwnLock, own.from, own.until));
+    let leftovers = facts.leftover_holds.iter().filter_map(|hold| {
+        let belief = &facts.beliefs[hold.belief];
+        let until = hold.until.into_iter().chain(belief.ended.map(|(at, _)| at)).min();
+        (*belief.lock == *lock).then(|| wait(belief.worker, Awaited::Release, hold.from, until))
+    });
+    let others = others.filter(|other| other.until.since(other.from) > ACQUISITION);
+    others.chain(stores).chain(own).chain(leftovers).collect()
 }
 
 /// Returns the parts of a worker's periods in which it has none of the waits.

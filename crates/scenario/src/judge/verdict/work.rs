@@ -71,7 +71,7 @@ fn is_final(absences: &Map<ProcessId, Absences>, process: ProcessId) -> bool {
 
 /// Returns true if a worker waits for a lock whose holder does nothing more, but whose lease has no expiry or is
 /// still renewed: by the holder's process after the end of its program, or by a sidecar.
-fn waits_forever(
+pub(crate) fn waits_forever(
     facts: &Facts,
     topology: &Topology,
     absences: &Map<ProcessId, Absences>,

@@ -105,6 +105,7 @@ impl<'a> Contrasts<'a> {
             What::LeaseEnded(Ending::Released) => Phrase::by(name, format!("releases {}", self.lock())),
             What::LeaseEnded(Ending::Expired) if is_queue => Phrase::of(name, "delivery times out"),
             What::LeaseEnded(Ending::Expired) => Phrase::of(name, "lease expires"),
+            What::MinimumOver => Phrase::of(name, "minimum time ends"),
             What::LeaseEnded(Ending::Replaced) => Phrase::of(name, "lease is taken over"),
             What::LeaseEnded(Ending::Disconnected) => Phrase::of(name, "connection is closed"),
             What::LeaseEnded(Ending::HostFailed) => Phrase::of(name, "session is ended"),

@@ -169,6 +169,32 @@ impl EventWriter<'_> {
                 let text = format!("{name} has lost its lease while it waited, and {next}");
                 (EventKind::RenewalFailed, Tone::Fault, text)
             }
+            IncidentKind::AcquiredAgain { lock, count } => {
+                let releases = match count {
+                    1 => "one release will free it".to_owned(),
+                    _ => format!("it takes {count} releases to free it"),
+                };
+                (
+                    EventKind::Acquired,
+                    Tone::Plain,
+                    format!("{name} acquires {} while it holds it: {releases}", self.lock_name(lock)),
+                )
+            }
+            IncidentKind::AwaitsOwnLock { lock } => {
+                let text = format!(
+                    "{name} asks for {} while it holds it, and waits for itself",
+                    self.lock_name(lock)
+                );
+                (EventKind::LockHeld, Tone::Fault, text)
+            }
+            IncidentKind::KeptLock { lock, count } => {
+                let releases = plural((*count).into(), "more release", "more releases");
+                let text = format!(
+                    "{name} releases {}, but keeps it: it takes {releases} to free it",
+                    self.lock_name(lock)
+                );
+                (EventKind::Released, Tone::Plain, text)
+            }
             IncidentKind::GivesUp { lock } => {
                 let lock = self.lock_name(lock);
                 let text = format!(

@@ -20,19 +20,6 @@ impl EventWriter<'_> {
         self.scenario.worker.iter().find(|worker| worker.name == self.name(process))
     }
 
-    /// Returns the time at which the holder of a lease released it.
-    fn released_at(&self, lease: &Lease) -> Option<SimTime> {
-        let (at, how) = self.facts.beliefs[*lease.beliefs.last()?].ended?;
-        (how == Loss::Released).then_some(at)
-    }
-
-    /// Returns true if the holder's release has set this deadline, because of `hold_at_least`.
-    fn is_minimum_hold(&self, lease: &Lease, deadline: &Deadline) -> bool {
-        self.worker(lease.worker).is_some_and(|worker| worker.hold_at_least.is_some())
-            && deadline.by == DeadlineBy::Renewal
-            && self.released_at(lease).is_some_and(|at| at <= deadline.set)
-    }
-
     /// Returns the stop time of the holder after a renewal, as the end of a sentence. If the answer
     /// was lost, that is the previous stop time.
     fn stop_text(&self, lease: &Lease, deadline: &Deadline) -> String {
@@ -161,7 +148,7 @@ impl EventWriter<'_> {
             belief.ended.is_some_and(|(_, how)| !matches!(how, Loss::Jeopardy | Loss::Expired))
                 && belief.end_record < deadline.record
         });
-        if self.is_minimum_hold(lease, deadline) {
+        if lease.kept_since.is_some() && lease.deadlines.last() == Some(deadline) {
             format!(
                 "{name} has finished, and keeps {} for its minimum time: until {until}",
                 self.lock_name(&lease.lock)
@@ -249,15 +236,11 @@ impl EventWriter<'_> {
             let Some((at, ending)) = lease.ended else { continue };
             let (lock, worker) = (self.lock_name(&lease.lock), self.name(lease.worker));
             let (kind, tone, text) = match ending {
-                Ending::Expired
-                    if lease.deadlines.last().is_some_and(|last| self.is_minimum_hold(lease, last)) =>
-                {
-                    (
-                        EventKind::Expired,
-                        Tone::Plain,
-                        format!("{} minimum time is over: {lock} is free", possessive(worker)),
-                    )
-                }
+                Ending::Expired if lease.kept_since.is_some() => (
+                    EventKind::Expired,
+                    Tone::Plain,
+                    format!("{} minimum time is over: {lock} is free", possessive(worker)),
+                ),
                 Ending::Expired if is_queue(self.scenario) => {
                     (EventKind::Expired, Tone::Fault, self.timeout_text(lease))
                 }

@@ -49,7 +49,11 @@ impl<'a> Narrator<'a> {
             let sentence = line.open_end().as_ref().map(Phrase::sentence).unwrap_or_default();
             return CauseLine { text: sentence.clone(), sentence };
         }
-        let is_abandoned = matches!(run.outcome, Outcome::Abandoned(_)) && line.missing_lock().is_none();
+        // Nobody would take over after the end of the lease if the other worker does not wait for that.
+        let is_turned_away =
+            run.turned_away().is_some() && run.subject.lease.is_some_and(|lease| !lease.never_expires());
+        let is_abandoned =
+            matches!(run.outcome, Outcome::Abandoned(_)) && line.missing_lock().is_none() && !is_turned_away;
         let until_end =
             account.wait.as_ref().filter(|wait| is_abandoned && wait.idle.until == run.activity.end);
         let mut clauses = match (account.wait_of_headline(), until_end) {
@@ -114,7 +118,8 @@ impl<'a> Line<'a> {
         if parts.is_empty() {
             parts.extend(self.cause(|_| true));
         }
-        self.with_needed_faults(Phrase::list(&parts))
+        let second_acquire = self.said(|event| matches!(event, Event::SecondAcquire(_)));
+        second_acquire.into_iter().chain(self.with_needed_faults(Phrase::list(&parts))).collect()
     }
 
     fn missing_lock(&self) -> Option<Phrase> {
@@ -187,6 +192,7 @@ impl<'a> Line<'a> {
             return [Some(reason), None];
         }
         match (outcome, subject.write) {
+            (Outcome::Abandoned(_), _) if let Some(skip) = self.run.turned_away() => self.skipped_work(skip),
             (Outcome::Abandoned(_), _) => {
                 let is_vacant = has_only_leaders(self.run.scenario) && self.run.next_lease().is_none();
                 [
@@ -301,6 +307,11 @@ impl<'a> Line<'a> {
         {
             return Some(text);
         }
+        if matches!(by, LostBy::Service(Ending::Expired)) && run.subject.lease?.kept_since.is_some() {
+            // The faults have not brought that about, and are named by themselves if the finding needs them.
+            self.faults.truncate(self.faults.len() - faults.len());
+            return Some(Phrase::by(name, "released the lock, which stayed taken for its minimum time"));
+        }
         let faults = self.nearest(&faults, at);
         let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
         let text = match lost_by_in_words(run.scenario, by) {
@@ -375,6 +386,7 @@ impl<'a> Line<'a> {
         };
         let crash = run.blocks_of(influences).into_iter().find(is_down);
         faults.extend(crash.filter(|crash| !faults.contains(crash)));
+        faults.extend(run.rest_of_outage(&faults).into_iter().filter(|block| block.from <= at));
         faults
     }
 
@@ -547,7 +559,10 @@ impl<'a> Line<'a> {
         let name = self.run.name(next.worker);
         let (_, ending) = own.end(next.granted)?;
         let holder = self.run.name(own.worker);
-        if ending == Ending::Released || self.run.follows_late_release(next.granted) {
+        if ending == Ending::Released
+            || own.kept_since.is_some()
+            || self.run.follows_late_release(next.granted)
+        {
             return Some(Phrase::by(name, format!("got the lock after {holder} had released it")));
         }
         if self.run.subject.hold.is_some_and(|hold| self.run.has_failed_release(hold.belief)) {

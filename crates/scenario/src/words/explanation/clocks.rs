@@ -24,7 +24,9 @@ impl Narrator<'_> {
                 );
             }
             Event::Faults(_) => format!(", so it read {read}"),
-            Event::LeaseEnded(_) => format!(", when {} clock read {read}", possessive(name)),
+            Event::LeaseEnded(_) | Event::MinimumOver { .. } => {
+                format!(", when {} clock read {read}", possessive(name))
+            }
             Event::LeaderLeaseValid => format!(", when its clock read {read}"),
             _ => format!("; {} clock read {read}", possessive(name)),
         };

@@ -94,6 +94,10 @@ impl Narrator<'_> {
                 format!("the server restarted at {at}, without {} connection", possessive(name)),
             ),
             Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
+            Event::MinimumOver { released } => by(format!(
+                "had released the lock at {}, but it stayed taken for its minimum time, until {at}",
+                instant(released)
+            )),
             Event::Replaced { by, was_valid } => {
                 let early = if was_valid && topology.tokens_are_terms {
                     format!(", while {name} still trusted its leadership")
@@ -144,11 +148,26 @@ impl Narrator<'_> {
             Event::GaveUpWork => by(format!("gave up at {at}, before the end of its work")),
             Event::WorkedOn => by(format!("worked on until {at}")),
             Event::Blocked(held, wait) => {
-                let awaited = match wait.awaited {
-                    Awaited::Lock(lock) => lock_name(scenario, lock),
-                    Awaited::Store(store) => topology.name(store).to_owned(),
+                let held = lock_name(scenario, held);
+                let waited = |awaited: &str| format!("held {held} and waited for {awaited} from {at} on");
+                by(match wait.awaited {
+                    Awaited::Lock(lock) => waited(&lock_name(scenario, lock)),
+                    Awaited::Store(store) => waited(topology.name(store)),
+                    Awaited::OwnLock => {
+                        format!("held {held}, asked for it again at {at}, and waited for itself")
+                    }
+                    Awaited::Release => format!(
+                        "released {held} at {at}, but kept it: each acquisition needs its own release"
+                    ),
+                })
+            }
+            Event::SecondAcquire(what) => {
+                let result = match what {
+                    IncidentKind::AwaitsOwnLock { .. } => "and waited for itself",
+                    IncidentKind::Stopped { .. } => "and stopped when that request failed",
+                    _ => "but the lock does not count that: one release frees it",
                 };
-                by(format!("held {} and waited for {awaited} from {at} on", lock_name(scenario, held)))
+                by(format!("asked for the lock at {at} while it held it, {result}"))
             }
             Event::Waited => by(format!("waited for the lock from {at} on")),
             Event::SkippedRuns(count) => {

@@ -95,6 +95,8 @@ impl<'a> Narrator<'a> {
         let is_told = |cause: &Candidate| {
             self.run.block_of(cause).is_some_and(|block| self.run.continues(block, &blocks))
         };
+        let rest = self.run.rest_of_outage(&blocks).into_iter();
+        let rest = rest.map(|block| Clause { at: block.from, text: self.fault(block), is_fault: true });
         let causes = causes.iter().filter(|cause| !is_told(cause)).map(|cause| Clause {
             at: cause.at,
             text: self.cause(cause.at, &cause.what),
@@ -109,7 +111,7 @@ impl<'a> Narrator<'a> {
                 links.map(|step| link(step.fact.at, self.fact(&step.fact))).collect()
             }
         };
-        let mut clauses: Vec<_> = causes.chain(links).enumerate().collect();
+        let mut clauses: Vec<_> = causes.chain(rest).chain(links).enumerate().collect();
         kernel::order::by_key(&mut clauses, |(place, clause)| (clause.at, *place));
 
         let name = self.run.subject.worker.map_or("", |worker| self.run.name(worker));

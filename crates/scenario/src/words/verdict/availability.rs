@@ -8,16 +8,16 @@ use super::assumed_text;
 use crate::explain::clock_use::renews;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
-use crate::judge::facts::{Block, Ending, Loss};
+use crate::judge::facts::{Block, Ending, IncidentKind, Loss};
 use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, periods_of, unfinished_jobs};
-use crate::words::phrases::{effect_words, instant, lock_name, lost_by_in_words, plural};
+use crate::words::phrases::{effect_words, instant, is_queue, lock_name, lost_by_in_words, plural};
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
 
 impl<'a> Assessor<'a> {
     pub(super) fn availability_text(
         &self,
-        Assessment { data, availability, .. }: Assessment,
+        assessment @ Assessment { data, availability, .. }: Assessment,
         rating: Rating,
         wait: Option<&Wait<'_>>,
     ) -> String {
@@ -51,7 +51,27 @@ impl<'a> Assessor<'a> {
             let is_untold = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
             (is_untold && !self.only_waited_beside_holder()).then(|| "Two workers worked at once.".to_owned())
         };
-        sentences.into_iter().flatten().chain(at_once).collect::<Vec<_>>().join(" ")
+        let early_end = self.early_end(assessment).filter(|_| self.unwritten_job().is_none());
+        sentences.into_iter().flatten().chain(at_once).chain(early_end).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Says that a run ends during its work, unless it has done its damage, or says anyway that it ends too early.
+    pub(super) fn early_end(&self, assessment: Assessment) -> Option<String> {
+        if !assessment.is_complete(&self.verdict) && assessment.is_unsafe {
+            return Some(
+                "The run ends while a worker without the lock can still add to that damage.".to_owned(),
+            );
+        }
+        if assessment.is_unsafe || assessment.data == Data::Open || !self.ends_during_work() {
+            return None;
+        }
+        let work = *self.work_left().first()?;
+        let progress = (work.done < work.items).then(|| {
+            let words = effect_words(self.scenario, self.activity.topology, work.store);
+            let noun = if work.items == 1 { words.item.to_owned() } else { words.items() };
+            format!(", with {} of {} {noun} written", count(work.done.into()), count(work.items.into()))
+        });
+        Some(format!("The run ends before the work does{}.", progress.unwrap_or_default()))
     }
 
     /// Returns the first part of a sentence about work without progress, and its continuation.
@@ -159,7 +179,20 @@ impl<'a> Assessor<'a> {
                 Phrase::of(self.name(hold.belief.worker), format!("lease ran out at {}", instant(at)))
             })
         });
-        lapse.map_or_else(|| "No running holder lost its lock.".to_owned(), |lapse| lapse.sentence())
+        // The answer to a release can be the first news of an expiry.
+        let refusal = || {
+            let news = facts.incidents.iter().find(|news| {
+                matches!(&news.what, IncidentKind::Stopped { why } | IncidentKind::Restarts { why } | IncidentKind::ShutsDown { why } if why == IncidentKind::LOST)
+            })?;
+            let noun = if is_queue(self.scenario) { "message" } else { "lock" };
+            Some(Phrase::by(
+                self.name(news.process),
+                format!("learned at {} that it had lost the {noun}", instant(news.at)),
+            ))
+        };
+        lapse
+            .or_else(refusal)
+            .map_or_else(|| "No running holder lost its lock.".to_owned(), |lapse| lapse.sentence())
     }
 
     /// Names a holder that has kept the lock for longer than a takeover may last, in a run that ends before its first write.

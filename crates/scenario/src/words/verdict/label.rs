@@ -25,6 +25,7 @@ pub(crate) fn label(assessor: &Assessor<'_>, rating: Rating, finding: Finding) -
         (Rating::StaleWriteStopped, Finding::StaleRejected) => "rejected",
         (Rating::StaleWriteStopped | Rating::RepeatedWriteStopped, _) => "repeat ignored",
         (Rating::Calm, _) if assessor.scenario.store.is_empty() => "one at a time",
+        (Rating::Calm, _) if assessor.ends_during_work() => "no damage yet",
         (Rating::Calm, _) => "no damage",
     };
     words.to_owned()

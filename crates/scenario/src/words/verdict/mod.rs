@@ -42,6 +42,7 @@ pub(crate) struct Summary {
     pub(super) at_once: Option<String>,
     own_overwrite: Option<String>,
     unjudged_reads: Option<String>,
+    early_end: Option<String>,
 }
 
 impl Summary {
@@ -60,6 +61,7 @@ impl Summary {
         Self {
             lead: assessor.summary(findings.first(), assessment),
             unjudged_reads: assessor.unjudged_reads(assessment),
+            early_end: assessor.early_end(assessment),
             own_overwrite: assessor.further_overwrite(findings),
             outage: assessor.outage(findings),
             at_once: (rating == Rating::ConcurrentWork).then(|| assessor.concurrent_work() + "."),
@@ -73,7 +75,8 @@ impl Summary {
 
     /// Returns the other sentences.
     pub(crate) fn besides(&self) -> Option<String> {
-        let further = [&self.own_overwrite, &self.outage, &self.unjudged_reads].into_iter().flatten();
+        let further =
+            [&self.own_overwrite, &self.outage, &self.unjudged_reads, &self.early_end].into_iter().flatten();
         let all = self.at_once.iter().chain([&self.lead]).chain(further);
         all.skip(1).cloned().reduce(|first, second| format!("{first} {second}"))
     }

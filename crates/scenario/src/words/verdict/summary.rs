@@ -170,18 +170,21 @@ impl Assessor<'_> {
         if self.scenario.store.is_empty() {
             return self.no_concurrent_work().to_owned();
         }
-        if let Some(text) = applied_once(self.scenario, topology, facts) {
-            return text;
+        let is_unfinished = !self.work_left().is_empty();
+        let prefix = if is_unfinished { "So far, " } else { "" };
+        if let Some(text) = applied_once(self.scenario, topology, facts, is_unfinished) {
+            return format!("{prefix}{text}");
         }
         let is_item = |write: &&Write| write.accepted && matches!(write.kind, WriteKind::Item { .. });
         let has_written = |worker| facts.writes.iter().filter(is_item).any(|write| write.worker == worker);
         let writers = topology.group(Group::Workers).filter(|worker| has_written(worker.process));
         let names: Vec<&str> = writers.map(|worker| &*worker.name).collect();
+        let [no, only] = if is_unfinished { ["no", "only"] } else { ["No", "Only"] };
         match names.len() {
-            0 => "No data was written".to_owned(),
-            1 => format!("Only {} wrote, and no write was stale", names[0]),
-            2..=NAMES_MAX => format!("{} wrote, and no write was stale", join_words(&names, "and")),
-            many => format!("{many} workers wrote, and no write was stale"),
+            0 => format!("{prefix}{no} data was written"),
+            1 => format!("{prefix}{only} {} wrote, and no write was stale", names[0]),
+            2..=NAMES_MAX => format!("{prefix}{} wrote, and no write was stale", join_words(&names, "and")),
+            many => format!("{prefix}{many} workers wrote, and no write was stale"),
         }
     }
 }

@@ -8,11 +8,11 @@ use locks::{HolderQuery, Policy};
 use super::service::Service;
 use super::{Group, Member, Topology, named, stores};
 use actors::{
-    Actor, FailureAction, LibraryBehavior, Op, Restart, Schedule, Sidecar, SidecarConfig, Sweeper,
-    SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
+    Actor, FailureAction, LibraryBehavior, Op, Restart, Schedule, SecondAcquire, Sidecar, SidecarConfig,
+    Sweeper, SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
 };
 use document::model::{self, Client, Scenario, Step};
-use document::product::FixedBehavior;
+use document::product::{self, FixedBehavior};
 
 /// Time for which Linux retransmits data, such as the statement that unlocks an advisory lock (`tcp_retries2`).
 const TCP_RETRANSMISSION: Span = Span::from_secs(924);
@@ -92,6 +92,13 @@ fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
     library.stays_with_silent_server = client.has(FixedBehavior::StaysWithSilentServer);
     library.deletes_free_key = client.has(FixedBehavior::DeletesFreeKey);
     library.skips_after_failure = worker.every.is_some() && client.wait == model::Wait::Skip;
+    library.second_acquire = match client.second_acquire() {
+        product::SecondAcquire::Counts => SecondAcquire::Counts,
+        product::SecondAcquire::Returns => SecondAcquire::Returns,
+        product::SecondAcquire::Fails => SecondAcquire::Fails,
+        product::SecondAcquire::Waits if client.renews => SecondAcquire::Blocks,
+        product::SecondAcquire::Waits => SecondAcquire::Competes,
+    };
     library
 }
 

@@ -88,17 +88,7 @@ impl Fold<'_> {
                 let acked = self.acked_when_sent.get(*to, *asked).copied().unwrap_or(0);
                 self.incident(id, at, *to, IncidentKind::Read { from: process, stale: *revision < acked });
             }
-            // A restarted sidecar acquires the lock again for a worker that has waited all the time.
-            N::AcquireStarted { lock } if self.waits_for(process, lock) => {}
-            N::AcquireStarted { lock } => {
-                self.index.waits.entry(process).or_default().push(self.facts.lock_waits.len());
-                self.facts.lock_waits.push(LockWait {
-                    lock: lock.clone(),
-                    worker: process,
-                    from: at,
-                    until: None,
-                });
-            }
+            N::AcquireStarted { lock } => self.acquire_started(process, lock, at),
             N::AcquireCanceled { .. } => self.lock_wait_ends(process, at),
             N::Acquired(holds) => {
                 self.lock_wait_ends(process, at);
@@ -247,6 +237,7 @@ impl Fold<'_> {
             record: id,
             end_record: RecordId::NONE,
             ended_by: ProcessId::NONE,
+            kept_since: None,
         });
         Some(place)
     }
@@ -397,9 +388,40 @@ impl Fold<'_> {
         }
     }
 
-    fn waits_for(&self, worker: ProcessId, lock: &locks::Key) -> bool {
+    fn acquire_started(&mut self, worker: ProcessId, lock: &locks::Key, at: SimTime) {
         let mut open = self.index.waits.get(&worker).into_iter().flatten();
-        open.any(|&place| self.facts.lock_waits[place].lock == *lock)
+        let wait =
+            open.find_map(|&place| Some(&self.facts.lock_waits[place]).filter(|wait| wait.lock == *lock));
+        match wait {
+            None => self.lock_wait_begins(worker, lock, at, false),
+            // The hold has ended since. Its lease is still in the way if the client has only left it.
+            Some(wait) if wait.is_for_own_lock && wait.from < at => {
+                let last =
+                    self.facts.beliefs.iter().rfind(|last| last.worker == worker && last.lock == *lock);
+                let is_left = last.is_some_and(|last| matches!(last.ended, Some((_, Loss::Abandoned))));
+                self.lock_wait_ends(worker, at);
+                self.lock_wait_begins(worker, lock, at, is_left);
+            }
+            // A restarted sidecar acquires the lock again for a worker that has waited all the time.
+            Some(_) => {}
+        }
+    }
+
+    pub(super) fn lock_wait_begins(
+        &mut self,
+        worker: ProcessId,
+        lock: &locks::Key,
+        from: SimTime,
+        is_for_own_lock: bool,
+    ) {
+        self.index.waits.entry(worker).or_default().push(self.facts.lock_waits.len());
+        self.facts.lock_waits.push(LockWait {
+            lock: lock.clone(),
+            worker,
+            from,
+            until: None,
+            is_for_own_lock,
+        });
     }
 
     pub(super) fn lock_wait_ends(&mut self, worker: ProcessId, at: SimTime) {

@@ -47,7 +47,9 @@ pub(crate) fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &
         follows_wall_clock: matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.clock == ClockKind::Wall),
         pauses_before_send: pauses::pauses_before_send(scenario),
     };
-    fold_with(trace, topology, timing)
+    let mut facts = fold_with(trace, topology, timing);
+    facts.find_minimum_holds(scenario, topology);
+    facts
 }
 
 /// The settings that decide the true times of some records.

@@ -1,13 +1,13 @@
 //! Actions of workers and sweepers.
 
-use kernel::{InputKind, Record, RecordId, RecordKind};
+use kernel::{InputKind, ProcessId, Record, RecordId, RecordKind, SimTime};
 use locks::EndReason;
 use locks::message_queue::Removal;
 use stores::Op;
 
 use super::locks::micros;
 use super::{Fold, SentRequest};
-use crate::judge::facts::{IncidentKind, SentWrite, Sweep, SweepKind};
+use crate::judge::facts::{IncidentKind, LeftoverHold, SentWrite, Sweep, SweepKind};
 use actors::types::SimTypes;
 use actors::{HeldBack, StopReason, SweeperNote, WorkerNote};
 
@@ -40,12 +40,58 @@ impl Fold<'_> {
                 self.incident(id, at, process, IncidentKind::Stopped { why });
             }
             WorkerNote::Restarts { why } => {
+                self.forget_second_acquires(process, at);
                 self.incident(id, at, process, IncidentKind::Restarts { why: stop_reason(why) });
             }
             &WorkerNote::Starts { left_out, period } => {
                 self.incident(id, at, process, IncidentKind::Starts { left_out, period })
             }
             WorkerNote::Finished => self.incident(id, at, process, IncidentKind::Finished),
+            &WorkerNote::AcquiredAgain { ref lock, count } => {
+                if let Some(belief) = self.current_belief(process, lock) {
+                    self.leftover_hold_ends(belief, at);
+                }
+                self.incident(id, at, process, IncidentKind::AcquiredAgain { lock: lock.clone(), count });
+            }
+            WorkerNote::AwaitsOwnLock { lock } => {
+                self.lock_wait_begins(process, lock, at, true);
+                self.incident(id, at, process, IncidentKind::AwaitsOwnLock { lock: lock.clone() });
+            }
+            &WorkerNote::KeptLock { ref lock, count, is_last } => {
+                if let Some(belief) = self.current_belief(process, lock).filter(|_| is_last) {
+                    self.leftover_hold_ends(belief, at);
+                    self.facts.leftover_holds.push(LeftoverHold { belief, from: at, until: None });
+                }
+                self.incident(id, at, process, IncidentKind::KeptLock { lock: lock.clone(), count });
+            }
+        }
+    }
+
+    /// Returns the index of a worker's belief in a lock, unless that has ended.
+    fn current_belief(&self, worker: ProcessId, lock: &str) -> Option<usize> {
+        let beliefs = &self.facts.beliefs;
+        let last =
+            self.index.believed_by.get(&worker)?.iter().rfind(|index| *beliefs[**index].lock == *lock)?;
+        beliefs[*last].ended.is_none().then_some(*last)
+    }
+
+    fn leftover_hold_ends(&mut self, belief: usize, at: SimTime) {
+        if let Some(hold) = self.facts.leftover_holds.iter_mut().rfind(|hold| hold.belief == belief) {
+            hold.until.get_or_insert(at);
+        }
+    }
+
+    /// A program that starts again relies on the locks that its worker has kept.
+    fn forget_second_acquires(&mut self, worker: ProcessId, at: SimTime) {
+        let mut waits =
+            self.index.waits.get(&worker).into_iter().flatten().map(|index| &self.facts.lock_waits[*index]);
+        if waits.any(|wait| wait.is_for_own_lock && self.current_belief(worker, &wait.lock).is_some()) {
+            self.lock_wait_ends(worker, at);
+        }
+        for hold in &mut self.facts.leftover_holds {
+            if self.facts.beliefs[hold.belief].worker == worker {
+                hold.until.get_or_insert(at);
+            }
         }
     }
 
@@ -97,11 +143,12 @@ fn stop_reason(why: &StopReason) -> String {
         StopReason::Terminated => IncidentKind::TERMINATED.into(),
         StopReason::Taken => IncidentKind::SKIPPED.into(),
         StopReason::Prefetched => IncidentKind::PREFETCHED.into(),
+        StopReason::AlreadyHeld => IncidentKind::ALREADY_HELD.into(),
         StopReason::Gone(Removal::Acknowledged) => "the message has been acknowledged".into(),
         StopReason::Gone(Removal::DeadLettered) => IncidentKind::DEAD_LETTERED.into(),
         StopReason::LostLock(EndReason::Disconnected) => "its connection was closed".into(),
         StopReason::LostLock(EndReason::StopTime) => IncidentKind::STOP_TIME.into(),
-        StopReason::LostLock(EndReason::LeaseGone) => "it lost the lock".into(),
+        StopReason::LostLock(EndReason::LeaseGone) => IncidentKind::LOST.into(),
         StopReason::LostLock(EndReason::RenewalFailed) => "a renewal failed".into(),
         StopReason::LostLock(EndReason::GraceExpired) => {
             "its grace period is over and its session has expired".into()

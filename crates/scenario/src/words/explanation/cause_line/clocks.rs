@@ -30,7 +30,12 @@ impl Line<'_> {
         let name = run.name(holder);
         let are_on = |process: ProcessId| skews.iter().all(|skew| run.affects(skew, process));
         let are_on_servers = skews.iter().all(|skew| run.affects_group(skew, Group::LockService));
-        let lease = if is_queue(run.scenario) { "delivery" } else { "lease" };
+        let is_released = run.subject.lease.is_some_and(|lease| lease.kept_since.is_some());
+        let lease = match is_queue(run.scenario) {
+            true => "delivery",
+            false if is_released => "minimum time",
+            false => "lease",
+        };
         let text = match by {
             LostBy::Service(Ending::Expired) if are_on_servers && !run.topology.tokens_are_terms => {
                 let reading = run.reading_at_end()?;
@@ -53,7 +58,10 @@ impl Line<'_> {
                 clock.then(&format!(" {error}, so {} {lease} ended {early}", possessive(name)))
             }
             LostBy::Service(Ending::Expired)
-                if are_on(holder) && others.is_empty() && run.ran_slow(holder, run.subject.renewed(), at) =>
+                if are_on(holder)
+                    && others.is_empty()
+                    && !is_released
+                    && run.ran_slow(holder, run.subject.renewed(), at) =>
             {
                 let effect = if renews(run.assessor, holder) {
                     "delayed its renewal"

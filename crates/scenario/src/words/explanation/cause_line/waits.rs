@@ -3,9 +3,12 @@
 use kernel::{ProcessId, SimTime};
 
 use super::Line;
+use crate::explain::candidates::Candidate;
+use crate::explain::steps::Event;
 use crate::explain::wait::{Reason, Stop, Wait};
 use crate::judge::assessment::{Unsettled, UnsettledSubject};
-use crate::judge::facts::Block;
+use crate::judge::facts::{Block, Incident};
+use crate::words::phrases::instant;
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
 use crate::world::topology::Group;
@@ -20,6 +23,32 @@ impl Line<'_> {
         let fault = if hides_only_fault { self.first_needed_fault() } else { None };
         let clauses = [fault, end, words.main_reasons(&wait.parts)];
         clauses.into_iter().flatten().reduce(|all, next| all.join("; then ", &next))
+    }
+
+    /// Says why the subject left its work, and that the worker which could have finished it was turned away.
+    pub(super) fn skipped_work(&mut self, skip: &Incident) -> [Option<Phrase>; 2] {
+        let (run, subject) = (self.run, self.run.subject);
+        let (Some(lease), rival) = (subject.lease, run.name(skip.process)) else { return [None, None] };
+        // A lease that runs out after its holder has stopped is no reason for that.
+        let end = if subject.lost().is_some() {
+            self.end_of_work()
+        } else {
+            let mut facts = self.steps.iter().map(|step| &step.fact);
+            let ended = facts.find(|fact| {
+                fact.process == lease.worker && matches!(fact.event, Event::ProgramEnded { .. })
+            });
+            ended.map(|fact| self.narrator.fact(fact)).or_else(|| self.cause(Candidate::is_fault))
+        };
+        let has_stopped = Stop::of(run.assessor, lease.worker, skip.at).is_some()
+            || subject.hold.is_none_or(|hold| hold.until.is_some_and(|until| until <= skip.at));
+        let (holder, at) = (run.name(lease.worker), instant(skip.at));
+        let refusal = if has_stopped {
+            let state = if lease.never_expires() { "lock was still taken" } else { "lease still ran" };
+            Phrase::of(holder, format!("{state} when {rival} came at {at}; {rival} does not wait"))
+        } else {
+            Phrase::by(rival, format!("had found the lock taken at {at} and does not wait"))
+        };
+        [end, Some(refusal)]
     }
 
     /// Says what is still to come in a run that ends too early, after the loss of the lock that makes it dangerous.
