@@ -12,7 +12,7 @@ use crate::input::PAUSE;
 use crate::page::Page;
 
 const DESCRIPTION: &str = "#why [aria-label='Description']";
-pub(crate) const TITLE: &str = "#why [aria-label='Title']";
+const TITLE: &str = "#why [aria-label='Title']";
 const UNFENCED: [(&str, &str); 1] = [("store.billing.kind", "unfenced")];
 
 impl Page {
@@ -66,7 +66,7 @@ impl Page {
 }
 
 /// Replaces the text of a field, and stays in it.
-pub(crate) async fn type_in(page: &Page, css: &str, text: &str) {
+async fn type_in(page: &Page, css: &str, text: &str) {
     page.keys(css, &format!("{}a", Key::Control)).await;
     page.keys(css, text).await;
 }
@@ -85,7 +85,7 @@ async fn asks_before_leaving(page: &Page) -> bool {
     page.run("return !dispatchEvent(new Event('beforeunload', { cancelable: true }))", vec![]).await == true
 }
 
-pub(crate) async fn has_status(page: &Page, status: &str) {
+async fn has_status(page: &Page, status: &str) {
     page.wait_for("the status", &status.to_owned(), async || page.text("#saved").await).await;
 }
 

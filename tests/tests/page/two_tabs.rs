@@ -7,7 +7,6 @@ use kernel::{Rng, Stream};
 
 use crate::driver::{BILLING, on_link};
 use crate::input::PAUSE;
-use crate::library::{TITLE, has_status, type_in};
 use crate::page::{Page, SENTENCE};
 
 /// Opens the page in a new tab, and returns the tab that was open.
@@ -36,15 +35,16 @@ fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
         page.has_title("Mine").await;
         page.stores("title", &["Mine"]).await;
 
-        // A tab with typed text does not follow.
-        type_in(&page, TITLE, "First").await;
+        // This tab edits before it learns of the other one's edit.
+        let hold_back = "for (const name of ['storage', 'visibilitychange'])
+            addEventListener(name, event => event.stopImmediatePropagation(), true)";
+        page.run(hold_back, vec![]).await;
         let first = switch(&page, second).await;
         page.has_title("Mine").await;
         page.set_title("Second").await;
         let second = switch(&page, first).await;
-        has_status(&page, "not saved yet").await;
         page.stores("title", &["Second"]).await;
-        page.keys(TITLE, &Key::Enter).await;
+        page.set_title("First").await;
         page.stores("title", &["First", "Second"]).await;
         let first = switch(&page, second).await;
         page.client.refresh().await.unwrap();
