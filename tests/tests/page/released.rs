@@ -112,16 +112,22 @@ async fn opens_whole(page: &Page, id: &str, entry: &Value) {
         editor_has(page, "the text behind the draft", &text(&entry["text"])).await;
     }
     if let Some(history) = entry["history"].as_str() {
-        has_history(page, &serde_json::from_str::<Vec<Value>>(history).expect("JSON")).await;
+        let revisions: Vec<Value> = serde_json::from_str(history).expect("JSON");
+        has_history(page, &revisions, entry["draft"].as_str()).await;
     }
 }
 
-async fn has_history(page: &Page, revisions: &[Value]) {
+/// A draft that was `reverted` has added two revisions below the open one: itself, and the return from it.
+async fn has_history(page: &Page, revisions: &[Value], reverted: Option<&str>) {
     let texts = revision_texts(revisions);
     let open = revisions.iter().position(|revision| revision["is_open"] == true).expect("a revision is open");
+    if reverted.is_some() {
+        page.click("#undo").await;
+        page.click("#undo").await;
+    }
     page.open_tab("tries").await;
     page.element(&format!("[data-revision='{open}'][aria-current]")).await;
-    assert_eq!(page.texts("[data-revision]").await.len(), revisions.len());
+    assert_eq!(page.texts("[data-revision]").await.len(), revisions.len() + reverted.map_or(0, |_| 2));
     // The page computes the texts of the open revision again, so they can differ from the stored ones.
     for (nth, revision) in revisions.iter().enumerate().filter(|(nth, _)| *nth != open) {
         let row = page.texts(&format!("[data-revision='{nth}'] .row-button > *")).await;
@@ -134,11 +140,14 @@ async fn has_history(page: &Page, revisions: &[Value]) {
     has_no_keys(page, "#tries").await;
 
     page.open_tab("words").await;
-    let (button, target) =
-        if revisions[open]["next"].is_null() { ("#undo", "from") } else { ("#redo", "next") };
-    let target = number(&revisions[open][target]).expect("the history has several revisions");
+    let stored = |field: &str| number(&revisions[open][field]).expect("the history has several revisions");
+    let (button, target) = match reverted {
+        Some(_) => ("#redo", open),
+        None if revisions[open]["next"].is_null() => ("#undo", stored("from")),
+        None => ("#redo", stored("next")),
+    };
     page.click(button).await;
-    editor_has(page, button, &texts[target]).await;
+    editor_has(page, button, reverted.unwrap_or(&texts[target])).await;
 
     for nth in (0..revisions.len()).filter(|nth| ![open, target].contains(nth)) {
         page.open_tab("tries").await;
