@@ -180,7 +180,9 @@ impl Answers {
 
     /// Returns the seconds that a fault lasts. The holder's pause ends while the next holder works.
     fn span(&self) -> u64 {
-        (self.lock.part.takeover + 10).max(40)
+        let LockPart { takeover, purpose, .. } = self.lock.part;
+        // On a schedule, the next holder comes only in the next period.
+        (takeover + 10).max(if purpose == Purpose::ScheduledJob { PERIOD } else { 40 })
     }
 
     /// Returns the seconds that the job takes: a little longer than a takeover, unless the lock would end first.
