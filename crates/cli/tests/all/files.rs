@@ -96,7 +96,8 @@ fn names_in_other_scripts_work_everywhere() {
         }
         assert_eq!(output(&["run"], report(name, "toml")), report(name, "table"));
         assert!(report(name, "mermaid").contains(&format!(" as {name}\n")));
-        assert!(report(name, "svg").contains(&format!(">{name}<")));
+        let in_picture = timeline::svg::in_ascii(name);
+        assert!(report(name, "svg").contains(&format!(">{in_picture}<")));
         let link = scenario::link::Link { text: Some(named(name)), ..Default::default() }.fragment();
         let opened =
             scenario::link::Link::parse(&link).and_then(|link| link.document()).expect("a valid link");
