@@ -152,7 +152,7 @@ fn content(path: &Path) -> Content {
         Err(_) if is_json_without_keys(path) => return Content::NotAScenario,
         Err(error) => return Content::Unreadable(error),
     };
-    let is_scenario = ["duration", "worker"].iter().any(|key| document.at(key).is_some());
+    let is_scenario = ["duration", "worker", "fault", "expect"].iter().any(|key| document.at(key).is_some());
     if is_scenario { Content::Scenario(document) } else { Content::NotAScenario }
 }
 

@@ -160,6 +160,15 @@ fn keys_without_effect_are_noted() {
     assert_eq!(ran.stdout.matches(note).count(), 3, "{}", ran.stdout);
 }
 
+#[test]
+fn a_file_with_expectations_is_never_skipped() {
+    let misspelt = TEXT.replace("duration =", "duraton =").replace("\nworker =", "\nworkers =");
+    let directory = directory(&[("a.toml", &misspelt)]);
+    let ran = fencepost(&["check", text(directory.path())]);
+    assert_eq!(ran.code, Some(2));
+    assert!(ran.stdout.contains("duraton"), "{}", ran.stdout);
+}
+
 /// Directories can contain other data, which is skipped. A file given by name must be a scenario.
 #[test]
 fn other_data_is_skipped() {
