@@ -108,7 +108,7 @@ fn a_variant_of_a_whole_document_comes_back() {
     let mut now = variant.clone();
     now.set("lock.ttl", "12s").unwrap();
     let link = Link {
-        text: Some(own.to_toml()),
+        text: Some(document::without_comments(&own.to_toml())),
         variant: Some("unfenced".into()),
         changes: variant.changes_to(&now),
         ..Link::default()
