@@ -88,7 +88,11 @@ fn check_pages(folder: &Path) -> usize {
         let _ = fs::remove_dir_all(&copy);
         fs::create_dir_all(&copy).expect("create the folder");
         for file in entries(&root().join("docs/tasks")) {
-            fs::copy(&file, copy.join(file.file_name().expect("a name"))).expect("copy the file");
+            let name = file.file_name().expect("a name");
+            // A reader does not have the files that the page's commands create.
+            if !found.contains(&format!("-o {}", name.display())) {
+                fs::copy(&file, copy.join(name)).expect("copy the file");
+            }
         }
         let mut parts = found.split(BEGIN);
         let mut wanted = parts.next().unwrap_or_default().to_owned();
