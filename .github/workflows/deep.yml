@@ -15,9 +15,9 @@ jobs:
         # These steps need packages of Debian.
         include:
           - step: live
-            image: rust:1.95.0-bookworm
+            image: rust:1.100.1-bookworm
           - step: webkit
-            image: rust:1.95.0-bookworm
+            image: rust:1.100.1-bookworm
     runs-on: ubuntu-24.04
     # Without an image, the job runs on the host.
     container:
@@ -35,7 +35,7 @@ jobs:
       - uses: actions/setup-node@v6
         if: matrix.image
         with:
-          node-version: 20
+          node-version: 26
       - name: Prepare the container
         if: matrix.image
         run: |

@@ -28,7 +28,7 @@ jobs:
         uses: actions/configure-pages@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: cargo xtask site --address "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}

@@ -12,7 +12,7 @@ jobs:
         include:
           # Programs need the glibc of the system that links them, so an older one builds them.
           - os: ubuntu-24.04
-            container: rust:1.95.0-bookworm
+            container: rust:1.100.1-bookworm
           - os: macos-26
             options: --only-binary
           - os: windows-2025
@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-node@v6
         if: matrix.container
         with:
-          node-version: 20
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
         if: matrix.container
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}

@@ -12,7 +12,7 @@ use crate::setup::{conda, debian};
 
 /// Folders with packages of conda-forge, which need no administrator.
 const CONDA: [(&str, &[&str]); 15] = [
-    ("tools", &["python=3.12", "nodejs=22", "openjdk=21", "moto=5.1", "flask", "flask-cors"]),
+    ("tools", &["python=3.12", "nodejs=26", "openjdk=21", "moto=5.1", "flask", "flask-cors"]),
     ("aws", &["awscli"]),
     ("go", &["go=1.26"]),
     ("etcd-3.4", &["etcd=3.4.16"]),
@@ -87,7 +87,7 @@ pub(crate) fn install(project: &Project, wanted: &[&str]) -> Result<()> {
         })?;
     }
     once(&servers.join("bullmq"), &|folder| {
-        conda::install(folder, &["nodejs=20"])?;
+        conda::install(folder, &["nodejs=26"])?;
         let npm = Program::new(folder.join("bin/npm")).dir(folder).env("PATH", path(folder)?);
         let npm = npm.args(["install", "--prefix", ".", "--ignore-scripts", "--no-audit", "--no-fund"]);
         npm.args(BULLMQ).deadline_secs(300).succeed().map(drop)

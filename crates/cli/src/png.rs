@@ -15,8 +15,8 @@ mod with_fonts {
 
     use anyhow::{Context as _, Result, anyhow};
     use resvg::tiny_skia::{Pixmap, Transform};
-    use resvg::usvg::fontdb::{Database, Family, Query, Style};
-    use resvg::usvg::{FallbackSelectionFn, FontResolver, Options, Tree};
+    use resvg::usvg::fontdb::{Database, Family, Query, Style, Weight};
+    use resvg::usvg::{Font, FontData, FontKey, FontResolver, FontdbResolver, Options, Resolvers, Tree};
 
     /// Pixels per CSS pixel, for screens with a high resolution.
     const SCALE: f32 = 2.0;
@@ -44,9 +44,9 @@ mod with_fonts {
             "no fonts found, which a PNG needs: install DejaVu, Liberation or Noto, or use --format svg",
         )?;
         fonts.set_sans_serif_family(sans);
-        let font_resolver = FontResolver { select_fallback: sans_fallback(), ..FontResolver::default() };
-        let options = Options { fontdb: Arc::new(fonts), font_resolver, ..Options::default() };
-        let tree = Tree::from_str(svg, &options).context("cannot parse the SVG")?;
+        let font = SansFirst::new(fonts);
+        let resolvers = Resolvers { font: &font, ..Resolvers::default() };
+        let tree = Tree::from_str(svg, &Options::default(), &resolvers).context("cannot parse the SVG")?;
         let size = tree.size().to_int_size().scale_by(SCALE).context("the picture is too large")?;
         let mut pixels = Pixmap::new(size.width(), size.height()).context("the picture is too large")?;
         resvg::render(&tree, Transform::from_scale(SCALE, SCALE), &mut pixels.as_mut());
@@ -54,16 +54,39 @@ mod with_fonts {
     }
 
     /// Looks for a missing character, such as "−", in the other fonts without serifs before all the rest.
-    fn sans_fallback() -> FallbackSelectionFn<'static> {
-        let any = FontResolver::default_fallback_selector();
-        Box::new(move |character, tried, fonts| {
-            let weight = fonts.face(*tried.first()?)?.weight;
-            let face = |name: &&str| {
-                fonts.query(&Query { families: &[Family::Name(name)], weight, ..Query::default() })
+    struct SansFirst {
+        fonts: Arc<Database>,
+        /// Its keys are the positions of the faces in `fonts`.
+        any: FontdbResolver,
+    }
+
+    impl SansFirst {
+        fn new(fonts: Database) -> Self {
+            let fonts = Arc::new(fonts);
+            let shared = Arc::clone(&fonts);
+            Self { fonts, any: FontdbResolver::new(|| shared) }
+        }
+    }
+
+    impl FontResolver for SansFirst {
+        fn select_font(&self, font: &Font) -> Option<FontKey> {
+            self.any.select_font(font)
+        }
+
+        fn select_fallback(&self, character: char, font: &Font, tried: &[FontKey]) -> Option<FontKey> {
+            let weight = Weight(font.weight());
+            let key = |name: &&str| {
+                let query = Query { families: &[Family::Name(name)], weight, ..Query::default() };
+                let id = self.fonts.query(&query)?;
+                self.fonts.faces().position(|face| face.id == id).map(|place| FontKey(place as u64))
             };
-            let sans = SANS.iter().filter_map(face).find(|id| !tried.contains(id));
-            sans.or_else(|| any(character, tried, fonts))
-        })
+            let sans = SANS.iter().filter_map(key).find(|key| !tried.contains(key));
+            sans.or_else(|| self.any.select_fallback(character, font, tried))
+        }
+
+        fn load(&self, key: FontKey) -> Option<FontData> {
+            self.any.load(key)
+        }
     }
 
     /// Returns the font family for `sans-serif`; `None` if no font is installed.

@@ -28,7 +28,7 @@ pub(crate) fn check(document: &str) -> Result<Value, VariantProblems> {
 }
 
 fn expectation(outcome: &Outcome) -> Value {
-    let got = Some(&outcome.got).filter(|_| !outcome.ok);
+    let got = (!outcome.ok).then_some(&outcome.got);
     let counterexample = outcome.counterexample.as_ref().map(|change| json!({ &*change.path: change.value }));
     json!({
         "what": outcome.what,

@@ -61,6 +61,7 @@ impl Session {
     }
 
     /// Opens a tab that holds the page's WebAssembly module. Chromium then optimizes it once, and not for each load.
+    #[expect(clippy::result_large_err, reason = "the error is that of fantoccini")]
     async fn keep_compiled_code(&self) -> Result<(), CmdError> {
         let tab = self.client.new_window(true).await?.handle;
         self.client.switch_to_window(self.keeper.get_or_init(|| tab).clone()).await?;

@@ -84,7 +84,7 @@ fn checksums(folder: &Path) -> Result<Vec<(String, usize)>> {
             continue;
         }
         let bytes = fs::read(entry.path())?;
-        sums += &format!("{:x}  {name}\n", Sha256::digest(&bytes));
+        sums += &format!("{}  {name}\n", hex::encode(Sha256::digest(&bytes)));
         sizes.push((name, bytes.len()));
     }
     fs::write(folder.join(CHECKSUMS), sums).with_context(|| format!("cannot write {CHECKSUMS}"))?;

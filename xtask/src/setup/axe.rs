@@ -7,7 +7,7 @@ use super::npm::Package;
 use super::toolbox::Installation;
 use crate::project::Project;
 
-const AXE: Package = Package { name: "axe-core", version: "4.11.0" };
+const AXE: Package = Package { name: "axe-core", version: "4.14.2" };
 
 /// Variable with the path of the script, for the tests.
 pub(crate) const AXE_VARIABLE: &str = "FENCEPOST_AXE";

@@ -2,6 +2,8 @@
 //! Debian's recent compiler (`rustc-web`, `cargo-web`) supports the target but has no standard
 //! library for it; `rust-web-src` contains the sources. The library is built once, into a sysroot
 //! in the cache. Only apt changes files under /usr.
+//!
+//! That compiler is some releases older than the project's, so its Cargo is told to ignore `rust-version`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -99,10 +101,13 @@ fn create_sysroot(home: &Path, built: &Path) -> Result<()> {
 
     let bin = home.join("bin");
     fs::create_dir_all(&bin)?;
-    symlink(Path::new(CARGO), &bin.join("cargo"))?;
-    for (name, real) in [("rustc", RUSTC), ("rustdoc", RUSTDOC)] {
-        let script = format!("#!/bin/sh\nexec {real} --sysroot '{}' \"$@\"\n", home.display());
-        fs::write(bin.join(name), script)?;
+    let in_sysroot = |real: &str| format!("exec {real} --sysroot '{}' \"$@\"", home.display());
+    let cargo = format!(
+        "case $1 in build | test | bench) task=$1; shift; set -- \"$task\" --ignore-rust-version \"$@\" ;; esac\n\
+         exec {CARGO} \"$@\""
+    );
+    for (name, script) in [("cargo", cargo), ("rustc", in_sysroot(RUSTC)), ("rustdoc", in_sysroot(RUSTDOC))] {
+        fs::write(bin.join(name), format!("#!/bin/sh\n{script}\n"))?;
         Program::new("chmod").arg("755").arg(bin.join(name)).succeed()?;
     }
     Ok(())
@@ -142,7 +147,7 @@ fn source() -> &'static Path {
 }
 
 fn home(project: &Project) -> PathBuf {
-    project.tools().join("debian-rust")
+    project.tools().join("debian-rust-wasm")
 }
 
 fn library(home: &Path) -> PathBuf {

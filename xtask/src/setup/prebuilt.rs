@@ -46,7 +46,7 @@ impl Archives {
 
 /// Unpacks the programs from any folder of the archive.
 fn unpack(archive: &[u8], checksum: &str, programs: &[&str], bin: &Path) -> Result<()> {
-    let found = format!("{:x}", Sha256::digest(archive));
+    let found = hex::encode(Sha256::digest(archive));
     ensure!(found == checksum, "the archive has the checksum {found}, not {checksum}");
     let mut missing: Vec<String> = programs.iter().map(|name| format!("{name}{EXE_SUFFIX}")).collect();
     for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
@@ -77,7 +77,7 @@ mod tests {
             archive.append_data(&mut header, name, &b"text"[..]).unwrap();
         }
         let bytes = archive.into_inner().unwrap().finish().unwrap();
-        let checksum = format!("{:x}", Sha256::digest(&bytes));
+        let checksum = hex::encode(Sha256::digest(&bytes));
         (bytes, checksum)
     }
 

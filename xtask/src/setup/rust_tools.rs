@@ -7,21 +7,9 @@ use super::prebuilt::Archives;
 /// notice.
 pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
     package: "wasm-bindgen-cli",
-    version: "0.2.130",
+    version: "0.2.132",
     programs: &["wasm-bindgen"],
-    archives: Some(Archives {
-        url: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/{version}/wasm-bindgen-{version}-{target}.tar.gz",
-        checksums: &[
-            ("x86_64-unknown-linux-musl", "9687f3bb551b9f66f37ed32a40d7913a00f7962db653054e56857bc306c3227f"),
-            (
-                "aarch64-unknown-linux-musl",
-                "99ffc93ce80081b91632e2b539b782821a8f3439ab0fddc645287462b2f55d3d",
-            ),
-            ("x86_64-apple-darwin", "eb209c115b7cb95832423c1aa3f4d06d6c53f63ef74fc4b6fb79ef0b2eea5f10"),
-            ("aarch64-apple-darwin", "b90ddb9357f584b1af897d58ad77e4cce2b48fc17e2a967bc249a87f72809444"),
-            ("x86_64-pc-windows-msvc", "844d23f1b56097549b936dd2e0d561fadebc1e8c9e985d5068b6b919654104ad"),
-        ],
-    }),
+    archives: None,
     conda_checksum: None,
     // Without TLS, because it connects only to a local driver. Without `--locked`, because its lock
     // file can contain versions that were never published. walrus reads and writes the whole module after
@@ -37,7 +25,7 @@ pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
 pub(super) const WASM_TEST_RUNNER: CargoTool =
     CargoTool { programs: &["wasm-bindgen-test-runner", "wasm-bindgen"], ..WASM_BINDGEN };
 
-/// Version 0.22 needs a newer compiler than this project.
+/// Trunk, wasm-pack and mdBook have the latest versions in conda-forge, where a machine without GitHub gets them.
 pub(super) const TRUNK: CargoTool = CargoTool {
     package: "trunk",
     version: "0.21.14",

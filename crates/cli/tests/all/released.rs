@@ -36,7 +36,7 @@ fn no_file_is_edited() {
     for release in releases() {
         let sums = read(&release, "SHA256SUMS");
         for (sum, file) in sums.lines().map(|line| line.split_once("  ").unwrap()) {
-            let found = format!("{:x}", Sha256::digest(read(&release, file)));
+            let found = hex::encode(Sha256::digest(read(&release, file)));
             assert_eq!(found, sum, "restore {file}, and list a corrected result in corrected.txt");
         }
         assert_eq!(

@@ -145,5 +145,5 @@ fn of_go(text: &str) -> Option<(Millis, &'static str)> {
         };
         product = product.checked_mul(factor)?;
     }
-    Some((product, template?)).filter(|_| (1..=time::DAY).contains(&product))
+    (1..=time::DAY).contains(&product).then_some((product, template?))
 }

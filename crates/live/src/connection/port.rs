@@ -80,7 +80,7 @@ fn owner(client: SocketAddr, port: SocketAddr) -> io::Result<Option<u32>> {
             .find(|socket| (plain(socket.local_address), plain(socket.remote_address)) == (client, port));
         if let Some(socket) = found {
             // A closed socket has no inode, and is listed as that of root.
-            return Ok(Some(socket.uid).filter(|_| socket.inode != 0));
+            return Ok((socket.inode != 0).then_some(socket.uid));
         }
     }
     Ok(None)

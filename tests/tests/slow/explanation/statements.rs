@@ -16,7 +16,7 @@ impl Said {
     pub(super) fn parse(text: &str) -> Option<Self> {
         let words: Vec<&str> = text.split(' ').collect();
         let mut total = None;
-        for pair in words.chunks_exact(2) {
+        for pair in words.as_chunks::<2>().0 {
             let unit = match pair[1].trim_end_matches([',', '.', ':', ';', ')']) {
                 "h" => 3_600e6,
                 "min" => 60e6,

@@ -69,7 +69,7 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         };
         let starts_again =
             topology.scheduled.contains(&process) && !facts.incidents.iter().any(is_terminated);
-        absences.over = Some(record).filter(|_| !starts_again);
+        absences.over = (!starts_again).then_some(record);
     }
     for block in &facts.blocks {
         let fault = topology.fault(block.fault);
