@@ -28,7 +28,7 @@ fn fits(doing: &str, line: Option<&Line>) -> bool {
     let verifies = doing.starts_with("looks whether");
     is_of_any_step
         || match step {
-            Step::Acquire(_) => doing == "waits for the lock",
+            Step::Acquire(_) => matches!(doing, "waits for the lock" | "waits for its own lock"),
             Step::Release(_) => doing == "gives the lock back",
             Step::Claim(_) => verifies || doing == "raises the fence",
             Step::Read(_) => doing == "reads the row",
