@@ -50,7 +50,9 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
     }
     let rows = report.rows().filter(|(row, _)| guarded.contains(&row.lock.as_str()));
     let mut rows = rows.map(|(_, cells)| cells);
-    let is_unknown = |cells: &[Option<Cell>]| Mark::leave_damage_open(cells.iter().flatten().map(Cell::mark));
+    let is_unknown = |cells: &[Option<Cell>]| {
+        Mark::leave_damage_open(cells.iter().map(|cell| cell.as_ref().map_or(Mark::Unknown, Cell::mark)))
+    };
     Ok(match args.fail_on {
         Some(fail_on) => fail_on.outcome(|| Findings::of_rows(rows)),
         None if rows.any(is_unknown) => CommandOutcome::Unknown,

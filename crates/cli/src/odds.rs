@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 use document::model::Scenario;
 use document::text::join_words;
 use document::{FaultKey, NetworkKey, Owner, Path};
-use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Vary, report};
+use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Outcome, Vary, report};
 use serde_json::json;
 
 use crate::CommandOutcome;
@@ -71,7 +71,9 @@ pub(crate) fn report(
     let is_incomplete = |(time, exposure): &(HarmfulTime, Exposure)| {
         time.incidents(exposure).certainty == Certainty::Incomplete
     };
-    let is_complete = odds.is_complete() && !incidents.as_ref().is_some_and(is_incomplete);
+    let leaves_harm_open = odds.share(Outcome::Unknown) > 0.0 && odds.share(Outcome::Harm) == 0.0;
+    let is_complete =
+        odds.is_complete() && !leaves_harm_open && !incidents.as_ref().is_some_and(is_incomplete);
     if format == OddsFormat::Json {
         let mut object = report::odds_json(odds, scenario);
         if let Some((time, exposure)) = incidents {

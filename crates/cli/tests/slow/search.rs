@@ -13,6 +13,18 @@ fn a_search_that_judges_no_run_exits_with_3() {
     assert!(ran.stdout.contains("Unknown: ") && ran.stdout.contains("too many events"), "{}", ran.stdout);
 }
 
+#[test]
+fn the_other_searches_exit_with_3_if_they_judge_no_run() {
+    let file = too_long();
+    for args in [
+        &["odds", &file, "--vary", "fault.gc.for=1s..20s"][..],
+        &["compare", &file, "--locks", "own"],
+        &["fix", &file],
+    ] {
+        assert_eq!(fencepost(args).code, Some(3), "{args:?}");
+    }
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn a_signal_ends_a_search_with_a_report() {
