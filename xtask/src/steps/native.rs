@@ -9,7 +9,7 @@ use crate::process::{Output, Priority, Program};
 use crate::{artifacts, crates, log, mutants, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
-pub(super) const DEADLINE_SECS: u64 = 2400;
+pub(super) const DEADLINE_SECS: u64 = 3600;
 /// The same for `claims` and `laws`. With all of their work, they take hours on a busy machine.
 const SAMPLING_DEADLINE_SECS: u64 = 4 * 60 * 60;
 
