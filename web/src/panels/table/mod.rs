@@ -184,6 +184,15 @@ fn TableCell(grid: Grid, row: usize, column: Column, label: Memo<String>) -> imp
         Some(result) => result,
         None => "Not finished.".to_owned(),
     };
+    // Voice control finds a button by the words that it shows.
+    let name = move || {
+        let shown = [text(|cell| &cell.word)(), text(|cell| &cell.idle)()].into_iter().flatten();
+        shown
+            .filter(|words| !words.is_empty())
+            .map(|words| words + ". ")
+            .chain([result()])
+            .collect::<String>()
+    };
     let select = move |_| {
         let Some(cell) = cell.get_untracked() else { return };
         let age = if cell.is_old { " (before your edit)" } else { "" };
@@ -194,7 +203,7 @@ fn TableCell(grid: Grid, row: usize, column: Column, label: Memo<String>) -> imp
     view! {
         <td role="gridcell">
             <button type="button" id=place.read_value().button_id() data-mark=text(|cell| &cell.mark) class:old=is_old
-                title=result aria-label=result tabindex=move || grid.tab_index(&place.read_value())
+                title=result aria-label=name tabindex=move || grid.tab_index(&place.read_value())
                 aria-current=move || (selection.place() == Some(place.get_value())).then_some("true")
                 aria-disabled=move || cell.read().is_none().then_some("true")
                 on:focus=move |_| stop.set_if_changed(place.get_value()) on:click=select>
