@@ -56,25 +56,21 @@ async fn another_lock_service_and_store_are_chosen_from_lists(page: &Page) {
     listed.sort_unstable();
     assert_eq!(listed, known, "every kind is in the list");
     page.choose("[data-path='lock.kind']", "zookeeper").await;
-    page.shows_run_of("billing", None, &[("lock.kind", "zookeeper")]).await;
+    page.shows_edited("billing", &[("lock.kind", "zookeeper")]).await;
     let about = page.text("[data-section='lock'] .about-kind").await;
     assert!(about.starts_with("Sessions and ephemeral"), "{about}");
     // By keyboard: geckodriver removes the focus from a list after it selects an option.
     page.keys("[data-path='store.billing.kind']", "v").await;
     let focused = "return document.activeElement.dataset.path";
     assert_eq!(page.run(focused, vec![]).await, "store.billing.kind", "the focus stays where it was");
-    page.shows_run_of(
-        "billing",
-        None,
-        &[("lock.kind", "zookeeper"), ("store.billing.kind", "versioned-row")],
-    )
-    .await;
+    page.shows_edited("billing", &[("lock.kind", "zookeeper"), ("store.billing.kind", "versioned-row")])
+        .await;
     page.click("#undo").await;
     page.click("#undo").await;
     page.shows_run_of("billing", None, &[]).await;
     // A valid and an invalid value in a field.
     page.fill("[data-path='worker.A.margin']", "4s").await;
-    page.shows_run_of("billing", None, &[("worker.A.margin", "4s")]).await;
+    page.shows_edited("billing", &[("worker.A.margin", "4s")]).await;
     page.fill("[data-path='lock.ttl']", "soon").await;
     let refusal = page.text("#refusal span").await;
     assert!(refusal.contains("lock.ttl: \"soon\" is not a duration"), "{refusal}");
@@ -242,9 +238,9 @@ async fn tune_changes_durations(page: &Page) {
     let now = async || page.prop(lease, "value").await;
     assert_eq!(now().await, "10s");
     page.fill(lease, "20s").await;
-    page.shows_run_of("billing", None, &[("lock.ttl", "20s")]).await;
+    page.shows_edited("billing", &[("lock.ttl", "20s")]).await;
     page.keys(lease, &Key::Down.to_string()).await;
-    page.shows_run_of("billing", None, &[("lock.ttl", "19s")]).await;
+    page.shows_edited("billing", &[("lock.ttl", "19s")]).await;
     page.fill(lease, "soon").await;
     page.wait_for("the valid value", &"19s".to_owned(), now).await;
     assert!(page.text("#refusal").await.contains("soon"));

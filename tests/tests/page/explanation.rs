@@ -7,7 +7,7 @@ use scenario::{FaultRole, Move, Run};
 use crate::banner::Host;
 use crate::driver::journey;
 use crate::input::Pointer;
-use crate::page::Page;
+use crate::page::{Page, edited};
 
 async fn shows_answer(page: &Page, run: &Run, latest: Move<'_>) {
     let run = run.clone().explained();
@@ -84,5 +84,5 @@ async fn an_edit_and_its_undo_are_compared_with_the_run_before(page: &Page) {
     shows_answer(page, &fenced, Move::Edited(&unfenced)).await;
 
     page.keys("[data-length='lock.ttl']", &format!("{}{}", Key::Shift, Key::Right)).await;
-    shows_answer(page, &played("billing", None, &[("lock.ttl", "11s")]), Move::Edited(&fenced)).await;
+    shows_answer(page, &edited("billing", &[("lock.ttl", "11s")]), Move::Edited(&fenced)).await;
 }

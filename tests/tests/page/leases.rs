@@ -60,7 +60,7 @@ async fn a_lease_is_pulled_at_its_ends(page: &Page) {
     page.open_tab("setup").await;
     let ttl = page.value("[data-path='lock.ttl']").await;
     assert!((seconds(&ttl) - 12.0).abs() < 0.2, "the lease is {ttl} long");
-    page.shows_run_of("billing", None, &[("lock.ttl", &ttl)]).await;
+    page.shows_edited("billing", &[("lock.ttl", &ttl)]).await;
     page.click("#undo").await;
     page.shows_run_of("billing", None, &[]).await;
 
@@ -71,7 +71,7 @@ async fn a_lease_is_pulled_at_its_ends(page: &Page) {
     page.release(MOUSE).await;
     let margin = page.value("[data-path='worker.A.margin']").await;
     assert!((seconds(&margin) - 1.0).abs() < 0.2, "the margin is {margin}");
-    page.shows_run_of("billing", None, &[("worker.A.margin", &margin)]).await;
+    page.shows_edited("billing", &[("worker.A.margin", &margin)]).await;
 }
 
 /// The end of a lease can be dragged in the first picture, where the stop time is at the same instant.
@@ -91,16 +91,16 @@ async fn a_lease_is_changed_with_keys(page: &Page) {
     page.enter(EVERY_DETAIL).await;
     assert_eq!(page.attr(LEASE, "aria-valuetext").await, "10 s");
     page.keys(LEASE, "\u{e014}").await; // ArrowRight
-    page.shows_run_of("billing", None, &[("lock.ttl", "10.1s")]).await;
+    page.shows_edited("billing", &[("lock.ttl", "10.1s")]).await;
     // Keys that follow each other at once are one undo step.
     page.stands_still().await;
     page.keys(LEASE, "\u{e008}\u{e014}").await; // Shift: a second
-    page.shows_run_of("billing", None, &[("lock.ttl", "11.1s")]).await;
+    page.shows_edited("billing", &[("lock.ttl", "11.1s")]).await;
     assert_eq!(page.attr(LEASE, "aria-valuenow").await, "11100");
     page.click("#undo").await;
     page.click("#undo").await;
     page.keys(MARGIN, "\u{e012}").await; // ArrowLeft
-    page.shows_run_of("billing", None, &[("worker.A.margin", "1.9s")]).await;
+    page.shows_edited("billing", &[("worker.A.margin", "1.9s")]).await;
     page.screenshot("look-lease").await;
 }
 
@@ -126,7 +126,7 @@ async fn a_lease_is_pulled_by_a_finger(page: &Page) {
         page.open_tab("setup").await;
         let length = page.value(&format!("[data-path='{path}']")).await;
         assert!((seconds(&length) - to).abs() < 0.2, "{path} is {length}");
-        page.shows_run_of("billing", None, &[(path, &length)]).await;
+        page.shows_edited("billing", &[(path, &length)]).await;
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[]).await;
     }

@@ -59,10 +59,6 @@ fn share_back_and_a_reload_are_about_the_run_of_a_cell() {
         page.click(CELL).await;
         page.element("#cell-verdict.bad").await;
         let said = page.text("#cell-said").await;
-        let shared = copied_link(&page).await;
-        assert_eq!(shared.story, None);
-        let run = scenario::simulate(&shared.document().unwrap().scenario().unwrap());
-        assert_eq!(page.text("#cell-verdict h2").await, run.focus.summary);
 
         page.client.refresh().await.unwrap();
         page.wait_for("the cell", &said, async || page.text("#cell-said").await).await;
@@ -71,6 +67,11 @@ fn share_back_and_a_reload_are_about_the_run_of_a_cell() {
         page.shown("no cell", HAS_NO_CELL).await;
         page.client.forward().await.unwrap();
         page.wait_for("the cell", &said, async || page.text("#cell-said").await).await;
+
+        let shared = copied_link(&page).await;
+        assert_eq!(shared.story, None);
+        let run = scenario::simulate(&shared.document().unwrap().scenario().unwrap());
+        assert_eq!(page.text("#cell-verdict h2").await, run.focus.summary);
 
         // The page's own way back leaves no entry behind.
         page.press_key(Key::Escape).await;

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
+use document::Dur;
+use explore::Continued;
 use fantoccini::elements::Element;
 use fantoccini::key::Key;
 use fantoccini::{Client, Locator};
@@ -276,6 +278,11 @@ impl Page {
         run
     }
 
+    /// Does the same as [`Self::shows_run_of`] for edits that the user has made on the page.
+    pub(crate) async fn shows_edited(&self, story: &str, edits: &[(&str, &str)]) {
+        self.shows_run(&format!("the verdict on {story} after {edits:?}"), &edited(story, edits)).await;
+    }
+
     /// Waits until the page shows the verdict, explanation and events of this run.
     pub(crate) async fn shows_run(&self, what: &str, run: &Run) {
         self.shows_banner_of(Host::Page, what, &run.clone().explained()).await;
@@ -348,4 +355,14 @@ async fn look_until<T>(look: impl AsyncFn() -> T, is_wanted: impl Fn(&T) -> bool
         Ok(()) => Ok(seen),
         Err(_) => Err(seen),
     }
+}
+
+/// Returns the run of a story after edits on the page, which continues a run that would end during its work.
+pub(crate) fn edited(story: &str, edits: &[(&str, &str)]) -> Run {
+    let run = played(story, None, edits);
+    if !Continued::is_needed(&run.scenario, &run) {
+        return run;
+    }
+    let duration = Dur(Continued::to_result(&run.scenario).duration).to_string();
+    played(story, None, &[edits, &[("duration", &duration)]].concat())
 }

@@ -34,10 +34,10 @@ async fn a_margin_has_one_slider_and_the_others_work_beside_it(page: &Page) {
     let labels = ["lease", "renewal interval", "request timeout", "margin"];
     assert_eq!(page.texts(".slider label").await, labels);
     page.fill(LEASE, "12s").await;
-    page.shows_run_of("billing", None, &[("lock.ttl", "12s")]).await;
+    page.shows_edited("billing", &[("lock.ttl", "12s")]).await;
     for margin in ["0s", "4s"] {
         page.fill(MARGIN, margin).await;
-        page.shows_run_of("billing", None, &[("lock.ttl", "12s"), ("worker.A.margin", margin)]).await;
+        page.shows_edited("billing", &[("lock.ttl", "12s"), ("worker.A.margin", margin)]).await;
         assert_eq!(page.texts(".slider label").await, labels);
     }
 }

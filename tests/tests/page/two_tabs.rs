@@ -35,17 +35,18 @@ fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
         page.has_title("Mine").await;
         page.stores("title", &["Mine"]).await;
 
-        // This tab edits before it learns of the other one's edit.
-        let hold_back = "for (const name of ['storage', 'visibilitychange'])
-            addEventListener(name, event => event.stopImmediatePropagation(), true)";
-        page.run(hold_back, vec![]).await;
+        // This tab edits before it follows the other one's edit, which a hidden tab does not do.
+        page.run("Object.defineProperty(document, 'hidden', { value: true, configurable: true })", vec![])
+            .await;
         let first = switch(&page, second).await;
         page.has_title("Mine").await;
         page.set_title("Second").await;
         let second = switch(&page, first).await;
         page.stores("title", &["Second"]).await;
+        page.has_title("Mine").await;
         page.set_title("First").await;
         page.stores("title", &["First", "Second"]).await;
+        page.run("delete document.hidden", vec![]).await;
         let first = switch(&page, second).await;
         page.client.refresh().await.unwrap();
         page.has_title("Second").await;
