@@ -26,11 +26,9 @@ pub mod svg;
 #[cfg(test)]
 mod tests;
 
-#[expect(deprecated, reason = "released programs use it")]
-pub use build::layout_like;
 pub use build::{layout, layout_in, layout_of_run, layout_of_run_in, layout_with_selection};
 pub use document::text::count as with_commas;
-pub use lanes::{Arrangement, Geometry, lanes_of_fault};
+pub use lanes::{Geometry, lanes_of_fault};
 pub use model::{
     Arrow, BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, Chip,
     ClockLine, CommitMark, DataBar, Detail, EmptyReceipt, FailoverShade, FaultFamily, FenceLine, FencePart,

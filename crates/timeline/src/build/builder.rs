@@ -111,9 +111,6 @@ impl<'a> LayoutBuilder<'a> {
         {
             space.occupy(Obstacle::Solid, caption);
         }
-        for band in &lanes.bands {
-            space.occupy(Obstacle::Solid, *band);
-        }
         Self {
             scene,
             sizes,

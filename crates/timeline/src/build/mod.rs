@@ -36,7 +36,7 @@ use kernel::FaultId;
 use scenario::Run;
 
 use self::builder::LayoutBuilder;
-use crate::lanes::{Arrangement, Geometry};
+use crate::lanes::Geometry;
 use crate::model::{Layout, Options, Scene};
 
 /// Computes the layout of a scene. Of its messages, it has only the [deciding ones](scenario::Focus::messages).
@@ -65,19 +65,6 @@ pub fn layout_of_run(run: &Run, scene: &Scene<'_>, options: &Options) -> Layout 
 /// Does the same as [`layout_in`], with the messages and log entries for which the [geometry](Geometry::of_run) has room.
 pub fn layout_of_run_in(geometry: &Geometry, run: &Run, scene: &Scene<'_>) -> Layout {
     build(LayoutBuilder::new(scene, geometry.for_scene(scene)), Some(run), None)
-}
-
-/// Computes the layout of an edited run with the lanes and rows of the `previous` one, so that
-/// the picture holds still. The `selected` fault gets a lane. Also returns the arrangement for the next edit.
-#[deprecated(note = "use `layout_in`")]
-pub fn layout_like(
-    previous: &Arrangement,
-    scene: &Scene<'_>,
-    options: &Options,
-    selected: Option<FaultId>,
-) -> (Layout, Arrangement) {
-    let (geometry, arrangement) = Geometry::like(previous, None, scene, options, selected);
-    (build(LayoutBuilder::new(scene, geometry), None, None), arrangement)
 }
 
 /// Adds all items, and the first difference from the run without the `compared` fault.

@@ -5,7 +5,7 @@ use scenario::facts::Block;
 use scenario::{Member, Run};
 
 use super::shared_lanes::Needs;
-use super::{Arrangement, Lanes, brackets, lanes, shared_lanes};
+use super::{Lanes, brackets, lanes, shared_lanes};
 use crate::model::geometry::between;
 use crate::model::options::Sizes;
 use crate::model::protocol::MessageRoom;
@@ -24,23 +24,15 @@ pub struct Geometry {
 impl Geometry {
     /// Returns the geometry that suits a scene. The `selected` fault gets a lane.
     pub fn of(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Self {
-        let (geometry, _) = Self::like(&Arrangement::default(), None, scene, options, selected);
-        geometry
+        Self::new(None, scene, options, selected)
     }
 
     /// Does the same as [`Self::of`], with room for the run's messages and log entries if the scale makes them readable.
     pub fn of_run(run: &Run, scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Self {
-        let (geometry, _) = Self::like(&Arrangement::default(), Some(run), scene, options, selected);
-        geometry
+        Self::new(Some(run), scene, options, selected)
     }
 
-    pub(crate) fn like(
-        previous: &Arrangement,
-        run: Option<&Run>,
-        scene: &Scene<'_>,
-        options: &Options,
-        selected: Option<FaultId>,
-    ) -> (Self, Arrangement) {
+    fn new(run: Option<&Run>, scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Self {
         let sizes = Sizes::of(scene.topology.members.len(), options.captions, scene.detail, 1.0);
         let left = match options.captions {
             Captions::Beside(width) => width,
@@ -50,9 +42,9 @@ impl Geometry {
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
         let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
         let message_room = run.map_or_else(MessageRoom::default, |run| MessageRoom::of(run, &scale));
-        let needs = Needs { scene, selected, kept: previous, message_room };
-        let (lanes, sizes, arrangement) = lanes(needs, options, &scale);
-        (Self { options: *options, scale, sizes, lanes }, arrangement)
+        let needs = Needs { scene, selected, message_room };
+        let (lanes, sizes) = lanes(needs, options, &scale);
+        Self { options: *options, scale, sizes, lanes }
     }
 
     /// Returns true if a member of the scene has neither a lane nor a share in one.

@@ -1,8 +1,7 @@
 //! Positions of the lanes, their headings and the host brackets.
 
-mod arrangement;
 mod geometry;
-mod room;
+mod of_fault;
 pub(crate) mod rows;
 mod shared_lanes;
 
@@ -11,11 +10,10 @@ use kernel::ProcessId;
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
-pub use self::arrangement::{Arrangement, lanes_of_fault};
 pub use self::geometry::Geometry;
+pub use self::of_fault::lanes_of_fault;
 use self::shared_lanes::Needs;
 use crate::lanes::rows::Rows;
-use crate::model::band::BAND_ROW;
 use crate::model::items::SharedLane;
 use crate::model::options::Sizes;
 use crate::model::protocol::MessageRoom;
@@ -44,8 +42,6 @@ pub(crate) struct Lanes {
     pub(crate) message_room: MessageRoom,
     /// Lanes that show a clock, with the area of its row.
     pub(crate) clock_rows: Vec<(usize, Rect)>,
-    /// Places for the bands of the faults.
-    pub(crate) bands: Vec<Rect>,
     /// Index of each process's lane, by process id.
     of_process: Vec<usize>,
     pub(crate) height: f64,
@@ -62,22 +58,10 @@ const GROUPS: [Group; 5] =
 
 /// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
 /// that height, the servers without a fault are folded, first those without a step.
-fn lanes(previous: Needs<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes, Arrangement) {
-    let (scene, kept) = (previous.scene, previous.kept.for_scene(previous.scene));
-    let needs = Needs { kept: &kept, ..previous };
-    let is_shown = |member: &Member| {
-        scene.shown.is_none_or(|shown| shown.contains(&member.process))
-            || kept.room_of(member.process).is_some()
-    };
+fn lanes(needs: Needs<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes) {
+    let scene = needs.scene;
+    let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
     let (mut lanes, mut sizes) = fitted(needs, options, scale, &is_shown);
-    // The lanes matter more than the words of a band, which can be a thin line instead.
-    if kept.has_bands && kept.room.is_empty() && options.height.is_some_and(|height| lanes.height > height) {
-        return self::lanes(
-            Needs { kept: &Arrangement { has_bands: false, ..kept }, ..previous },
-            options,
-            scale,
-        );
-    }
     // A log means nothing without those of the other servers.
     let can_fold =
         scene.detail == Detail::Steps && scene.focus.is_some() && !needs.message_room.between_servers;
@@ -95,11 +79,7 @@ fn lanes(previous: Needs<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes
             (lanes, sizes) = fewer;
         }
     }
-    let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
-    let (with_lane, without_lane) =
-        servers.map(|server| server.process).partition(|server| lanes.of(*server).is_some());
-    let arrangement = Arrangement { with_lane, without_lane, rows: lanes.rows.all.clone(), ..kept };
-    (lanes, sizes, arrangement)
+    (lanes, sizes)
 }
 
 /// Folds further servers, and workers without a step, until the `wanted` number of stores is within the height. Those with a fault come last.
@@ -125,9 +105,7 @@ fn with_stores_in_view(
         members.clone().rfind(|member| needs.has_selected_fault(member)).map(|member| member.process);
     let spare = members.filter(|member| match member.group {
         // The lane of the lock can have the steps of a server.
-        Group::LockService => {
-            Some(member.process) != with_selected && !needs.kept.with_lane.contains(&member.process)
-        }
+        Group::LockService => Some(member.process) != with_selected,
         Group::Workers => !needs.needs_lane(member),
         Group::Stores | Group::Sweepers | Group::Others => false,
     });
@@ -174,23 +152,19 @@ fn fitted(
     // The switch of the servers, in the first lane of a lock, tells who shares a lane.
     let shared = if locks.is_empty() { Vec::new() } else { shared_lanes::of(needs, scale, &members) };
     members.retain(|member| shared.iter().all(|lane| lane.server != member.process));
-    folded.extend(
-        members.extract_if(.., |member| needs.stays_without_lane(member)).map(|member| member.process),
-    );
     let mut lanes = Lanes {
         lanes: Vec::with_capacity(members.len()),
         locks,
         shared,
         hues,
         folded,
-        wait: (needs.kept.has_wait_row == Some(true)).then(Rect::default),
+        wait: (!scene.wait().is_empty()).then(Rect::default),
         footer: Rect::default(),
         headings: Vec::new(),
         hosts: Vec::new(),
-        rows: Rows::of(scene, &members, &needs.kept.rows),
+        rows: Rows::of(scene, &members),
         message_room: needs.message_room,
         clock_rows: Vec::new(),
-        bands: Vec::new(),
         of_process: vec![0; scene.topology.members.len()],
         height: 0.0,
     };
@@ -201,13 +175,13 @@ fn fitted(
         let (mut fits, mut too_large) = Sizes::STRETCH;
         for _ in 0..8 {
             let middle = (fits + too_large) / 2.0;
-            lanes.stack(needs, &members, options, &sizes(middle), scale);
+            lanes.stack(scene, &members, options, &sizes(middle), scale);
             if lanes.height <= height { fits = middle } else { too_large = middle }
         }
         stretch = fits;
     }
     let sizes = sizes(stretch);
-    lanes.stack(needs, &members, options, &sizes, scale);
+    lanes.stack(scene, &members, options, &sizes, scale);
     // Rounded sizes leave a few pixels, by which the picture would change its height from run to run.
     lanes.height = options
         .height
@@ -270,7 +244,7 @@ impl Lanes {
     /// Puts the lanes and their headings one below the other.
     fn stack(
         &mut self,
-        Needs { scene, kept, .. }: Needs<'_>,
+        scene: &Scene<'_>,
         members: &[&Member],
         options: &Options,
         sizes: &Sizes,
@@ -279,7 +253,6 @@ impl Lanes {
         self.lanes.clear();
         self.headings.clear();
         self.clock_rows.clear();
-        self.bands.clear();
         let across = |top: f64, bottom: f64| Rect::span(scale.left(), top, scale.right(), bottom);
         let mut y = sizes.axis;
         let caption = |y: f64, top: f64, bottom: f64| match options.captions {
@@ -318,15 +291,10 @@ impl Lanes {
             }
             before = Some(group);
             let top = y + sizes.caption;
-            let room = kept.room_of(process);
-            let fault_rows = self.rows.fault_rows(index).max(room.map_or(0, |room| room.fault_rows));
-            let mut body_top = top + fault_rows as f64 * sizes.fault;
-            let has_ruler = self.rows.clocks.contains(&index);
-            if has_ruler {
-                self.clock_rows.push((index, across(top, top + sizes.clock)));
-            }
-            let has_clock_row = has_ruler || room.is_some_and(|room| room.has_clock_row);
+            let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
+            let has_clock_row = self.rows.clocks.contains(&index);
             if has_clock_row {
+                self.clock_rows.push((index, across(top, top + sizes.clock)));
                 body_top += sizes.clock;
             }
             let bottom = body_top
@@ -351,18 +319,8 @@ impl Lanes {
                 *of_process = index;
             }
             let (rect, body) = (across(top, bottom), across(body_top, bottom));
-            let lane = Lane { process, host, group, hue, rect, body, caption };
-            self.lanes.push(lane);
+            self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
             y = bottom + sizes.gap;
-            let has_band_of_fault = kept.has_band_row(process) && self.rows.has_fault(process);
-            if has_band_of_fault {
-                self.bands.push(lane.band_row());
-            }
-            let lies_in_next_lane = options.captions != Captions::Above
-                && members.get(index + 1).is_some_and(|next| kept.shares_row(process, next.process));
-            if (has_band_of_fault || room.is_some_and(|room| room.has_band)) && !lies_in_next_lane {
-                y += BAND_ROW;
-            }
         }
         if let Some(row) = &mut self.wait {
             *row = across(y + sizes.caption, y + sizes.caption + WAIT);

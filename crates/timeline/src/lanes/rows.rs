@@ -9,21 +9,21 @@ use crate::model::Scene;
 use crate::model::fault_sides::smaller_side;
 
 /// Maximum number of rows for faults in a lane. Further faults share them.
-pub(super) const FAULT_ROWS: usize = 3;
+const FAULT_ROWS: usize = 3;
 
 /// A row that a lane has for a fault, or for a clock that is wrong from the start.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Row {
-    pub(super) process: ProcessId,
+struct Row {
+    process: ProcessId,
     /// Id of the fault.
-    pub(super) fault: Option<String>,
-    pub(super) is_of_clock: bool,
+    fault: Option<String>,
+    is_of_clock: bool,
 }
 
 /// Rows of all lanes.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Rows {
-    pub(super) all: Vec<Row>,
+    all: Vec<Row>,
     /// Number of faults with a block, by lane.
     faults: Vec<usize>,
     /// Lanes and rows of the blocks of each fault, by index in `facts.blocks`.
@@ -50,9 +50,9 @@ pub(crate) fn skewed_host(scene: &Scene<'_>, block: &Block) -> Option<HostId> {
 }
 
 impl Rows {
-    /// `members` are the processes of the lanes. The `kept` rows stay in their places, even if they are empty now.
-    pub(super) fn of(scene: &Scene<'_>, members: &[&Member], kept: &[Row]) -> Self {
-        let mut all = kept.to_vec();
+    /// `members` are the processes of the lanes.
+    pub(super) fn of(scene: &Scene<'_>, members: &[&Member]) -> Self {
+        let mut all = Vec::new();
         let mut add = |lane: usize, fault: Option<&str>, is_of_clock: bool| {
             let row = Row { process: members[lane].process, fault: fault.map(str::to_owned), is_of_clock };
             if !all.contains(&row) {
@@ -106,11 +106,6 @@ impl Rows {
             Some((lane, rows.position(|row| row.fault.as_deref() == id_of(scene, block))? % FAULT_ROWS))
         };
         lanes_with_block(block, members).into_iter().filter_map(place).collect()
-    }
-
-    /// Returns true if the lane of a process has a row for a fault.
-    pub(super) fn has_fault(&self, process: ProcessId) -> bool {
-        self.all.iter().any(|row| row.process == process && row.fault.is_some())
     }
 
     /// Returns the number of rows for faults in a lane.

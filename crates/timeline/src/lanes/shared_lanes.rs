@@ -7,7 +7,6 @@ use scenario::facts::FaultTarget;
 use scenario::focus::MarkSubject;
 use scenario::{Group, Member, StepSubject, Topology};
 
-use super::Arrangement;
 use crate::model::fault_sides::{is_shown_on, smaller_side};
 use crate::model::items::SharedLane;
 use crate::model::protocol::MessageRoom;
@@ -99,7 +98,6 @@ pub(super) fn look_alike(scene: &Scene<'_>, scale: &Scale, SharedLane { server, 
 pub(super) struct Needs<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) selected: Option<FaultId>,
-    pub(super) kept: &'a Arrangement,
     pub(super) message_room: MessageRoom,
 }
 
@@ -116,20 +114,12 @@ impl Needs<'_> {
         self.selected.is_some_and(|fault| self.strikes(fault, server))
     }
 
-    /// Returns true if a server had no lane before an edit, and can do without one.
-    pub(super) fn stays_without_lane(self, server: &Member) -> bool {
-        self.kept.without_lane.contains(&server.process) && !self.has_selected_fault(server)
-    }
-
-    /// Returns true if a server keeps its lane, or if it has the selected fault or one that is a step.
+    /// Returns true if a server has the selected fault or one that is a step.
     pub(super) fn cannot_fold(self, server: &Member) -> bool {
-        if self.stays_without_lane(server) {
-            return false;
-        }
         let mut steps = self.scene.steps().iter();
         let has_fault = steps
             .any(|step| matches!(step.subject, StepSubject::Fault(fault) if self.strikes(fault, server)));
-        has_fault || self.has_selected_fault(server) || self.kept.with_lane.contains(&server.process)
+        has_fault || self.has_selected_fault(server)
     }
 
     /// Returns true if a server cannot fold, or acts in a step.
@@ -137,7 +127,7 @@ impl Needs<'_> {
         let mut steps = self.scene.steps().iter();
         let acts = steps
             .any(|step| step.process == server.process && !matches!(step.subject, StepSubject::Fault(_)));
-        self.cannot_fold(server) || (acts && !self.stays_without_lane(server))
+        self.cannot_fold(server) || acts
     }
 }
 
@@ -155,7 +145,6 @@ pub(super) fn of(needs: Needs<'_>, scale: &Scale, members: &[&Member]) -> Vec<Sh
             Some(&(owner, _)) if !needs.needs_lane(server) => {
                 shared.push(SharedLane { server: server.process, owner });
             }
-            None if needs.stays_without_lane(server) => {}
             Some(_) | None => owners.push((server.process, story)),
         }
     }

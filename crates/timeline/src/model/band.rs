@@ -3,10 +3,8 @@
 use kernel::{ProcessId, Span};
 use scenario::{Band, Colour};
 
-use crate::model::{Captions, LabelStyle, Lane, Layout, Rect, text_width};
+use crate::model::{Captions, LabelStyle, Layout, Rect, text_width};
 
-/// Height of the row that an [`Arrangement`](crate::Arrangement) gives a band, with the gap above it.
-pub(crate) const BAND_ROW: f64 = 17.0;
 /// Height of a row without words.
 const THIN: f64 = 6.0;
 const GAP: f64 = 1.0;
@@ -23,23 +21,6 @@ const PADDING: f64 = 2.0;
 /// Width of the arrow of a label beside its bar.
 const ARROW: f64 = 16.0;
 pub(crate) const FONT: LabelStyle = LabelStyle::Fence;
-
-impl Lane {
-    /// Returns the place for a band below the lane. It is free only if the [`Arrangement`](crate::Arrangement) has made room.
-    #[deprecated(note = "a band needs no row: use `Layout::band_area`")]
-    pub fn band(&self) -> Rect {
-        self.band_row()
-    }
-
-    pub(crate) fn band_row(&self) -> Rect {
-        Rect { y: self.rect.bottom() + GAP, h: BAND_ROW - GAP, ..self.rect }
-    }
-
-    /// Returns the place for a band without a row and without words, on the lower edge of the lane.
-    pub(crate) fn thin_band(&self) -> Rect {
-        Rect { y: self.rect.bottom() - THIN / 2.0, h: THIN, ..self.rect }
-    }
-}
 
 impl Layout {
     /// Returns the area of a band along the top of a process's lane. Without a process, or for a folded one, it is that
@@ -89,12 +70,7 @@ impl BandBar {
 }
 
 impl BandLayout {
-    /// `x` gives the position of a value. Each part reaches halfway to its neighbours.
-    pub fn new(band: &Band, row: Rect, x: &dyn Fn(Span) -> f64, type_scale: f64) -> Self {
-        Self::without_words(band, row, x).with_words(type_scale, &[])
-    }
-
-    /// Places only the track.
+    /// Places only the track. `x` gives the position of a value. Each part reaches halfway to its neighbours.
     pub fn without_words(band: &Band, row: Rect, x: &dyn Fn(Span) -> f64) -> Self {
         let mut bars = Vec::new();
         for colour in [Colour::Neutral, Colour::Amber, Colour::Green, Colour::Red] {
@@ -125,14 +101,9 @@ impl BandLayout {
         Rect { y: row.bottom() - TRACK, h: TRACK, ..row }
     }
 
-    /// Returns true if a row is high enough for words.
-    pub fn has_words(row: Rect) -> bool {
-        row.h > THIN
-    }
-
     /// Names each result once, the worst first.
     fn with_words(mut self, type_scale: f64, obstacles: &[Rect]) -> Self {
-        if !Self::has_words(self.row) {
+        if self.row.h <= THIN {
             return self;
         }
         let mut results: Vec<&str> = Vec::new();
@@ -194,11 +165,11 @@ mod tests {
             vec![part(0, 3_999, None), part(4_000, 4_000, Some(Colour::Red)), part(4_001, 30_000, None)];
         let (band, row) = (Band::new(String::new(), parts), Rect { x: 0.0, y: 0.0, w: 300.0, h: 16.0 });
         let x = |value: Span| value.as_micros() as f64 / 1e5;
-        let layout = BandLayout::new(&band, row, &x, 1.0);
+        let layout = BandLayout::without_words(&band, row, &x).with_words(1.0, &[]);
         let ([line], [label]) = (&layout.bars[..], &layout.labels[..]) else { panic!("{layout:?}") };
         assert_eq!((line.rect.centre().x.round(), line.rect.w.round()), (40.0, LINE));
         assert!(label.rect.x > line.rect.right());
-        assert_eq!(BandLayout::new(&band, Rect { x: 100.0, ..row }, &x, 1.0).bars, [], "out of view");
+        assert_eq!(BandLayout::without_words(&band, Rect { x: 100.0, ..row }, &x).bars, [], "out of view");
     }
 
     #[test]
@@ -213,7 +184,8 @@ mod tests {
             )
         });
         let (band, row) = (Band::new(String::new(), parts.collect()), Rect::span(0.0, 0.0, 600.0, 19.0));
-        let layout = BandLayout::new(&band, row, &|value| value.as_micros() as f64 / 1e5, 1.0);
+        let layout = BandLayout::without_words(&band, row, &|value| value.as_micros() as f64 / 1e5)
+            .with_words(1.0, &[]);
         assert_eq!(layout.labels.iter().map(|label| &label.text).collect::<Vec<_>>(), ["damage", "none"]);
     }
 }

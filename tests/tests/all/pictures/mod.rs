@@ -1,11 +1,11 @@
 //! The timeline, the picture "Now", and exports.
 
-mod arrangements;
 mod arrows;
 mod edits;
 mod expiries;
 mod exports;
 mod focus;
+mod kept_lanes;
 mod layouts;
 mod logs;
 mod marks;
