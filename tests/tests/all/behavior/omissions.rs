@@ -97,7 +97,7 @@ fn searches_name_the_condition_of_the_faults_that_they_try() {
     assert!(names_it(FaultKind::Pause) && !names_it(FaultKind::Crash));
     assert!(fencepost_tests::remedies::listed(&document).summary().contains(&condition()));
     let table = LockTable::new(&document, &["kube-scheduler"], None).unwrap();
-    assert!(table.notes().iter().any(|note| note.contains(&condition())));
+    assert!(table.report(&[]).notes().iter().any(|note| note.contains(&condition())));
 }
 
 #[test]

@@ -489,7 +489,7 @@ fn the_own_row_keeps_the_lock_and_the_length_of_the_job() {
     assert_eq!(own.lock.kind().name, "postgres-advisory");
     assert_eq!(Client::of(&own, &own.worker[0]).work_under_lock(), Span::from_secs(2_400));
     assert_eq!(table.setup.job, Span::from_secs(60));
-    assert!(table.notes().last().unwrap().contains("In this row: job 40 min,"));
+    assert!(table.report(&[]).notes().last().unwrap().contains("In this row: job 40 min,"));
 }
 
 #[test]
@@ -531,14 +531,19 @@ fn the_conclusion_follows_from_the_cells() {
 #[test]
 fn failover_is_the_worse_of_its_two_columns() {
     let (table, cells) = table(&job(), &["redis", "redis-replicated"], None);
-    let (new, released) = (table.report(&cells).json(), table.json(&table.cells()));
+    let json = table.report(&cells).json();
+    let of_one_server = cells.iter().flatten().filter(|cell| cell.fault == LockFault::ServerFailure);
+    let runs: Vec<String> = of_one_server.map(|cell| cell.run.to_toml()).collect();
     // A single server that fails for a moment is the same as a restart of all. Of two equal columns, the first is shown.
     for (row, restart) in [(0, "damaged"), (1, "intact")] {
-        let cells = &new["rows"][row]["cells"];
+        let cells = &json["rows"][row]["cells"];
         assert_eq!([&cells["failover"]["data"], &cells["restart"]["data"]], ["damaged", restart]);
         assert_eq!(cells["failover"]["unsafe"], true);
         assert_eq!(cells["failover"]["link"], cells["server-failure"]["link"]);
-        assert_eq!(cells["failover"], released["rows"][row]["cells"]["failover"]);
+        // `compare --run` searches this cell alone.
+        let mut alone = table.rows[row].search(LockFault::Failover);
+        while !alone.advance(u64::MAX) {}
+        assert_eq!(alone.result().unwrap().run.to_toml(), runs[row]);
     }
 }
 

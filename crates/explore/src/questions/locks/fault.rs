@@ -29,9 +29,6 @@ pub enum LockFault {
 }
 
 impl LockFault {
-    /// The faults of [`LockTable::searches`](crate::LockTable::searches).
-    pub const ALL: [Self; 5] = [Self::Pause, Self::Partition, Self::ClockJump, Self::Failover, Self::Crash];
-
     /// The columns that `fencepost compare` and the page show.
     pub const COLUMNS: &[Self] = &[
         Self::Pause,

@@ -131,7 +131,7 @@ impl LockTable {
 
     /// Returns the searches for [`LockFault::COLUMNS`], row by row.
     pub fn column_searches(&self) -> Vec<CellSearch> {
-        self.searches_for(LockFault::COLUMNS)
+        self.rows.iter().flat_map(|row| LockFault::COLUMNS.iter().map(|fault| row.search(*fault))).collect()
     }
 
     /// Finishes [`LockTable::column_searches`] one after the other, and returns their results.
@@ -141,21 +141,7 @@ impl LockTable {
 
     /// Returns the table with the results of [`LockTable::column_searches`].
     pub fn report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {
-        LockReport { table: self, faults: LockFault::COLUMNS, cells }
-    }
-
-    /// Returns the searches for [`LockFault::ALL`], row by row.
-    pub fn searches(&self) -> Vec<CellSearch> {
-        self.searches_for(&LockFault::ALL)
-    }
-
-    /// Finishes [`LockTable::searches`] one after the other, and returns their results.
-    pub fn cells(&self) -> Vec<Option<Cell>> {
-        finish(self.searches())
-    }
-
-    fn searches_for(&self, faults: &[LockFault]) -> Vec<CellSearch> {
-        self.rows.iter().flat_map(|row| faults.iter().map(|fault| row.search(*fault))).collect()
+        LockReport { table: self, cells }
     }
 }
 

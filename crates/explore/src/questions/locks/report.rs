@@ -11,7 +11,6 @@ use crate::kit::violation::Harm;
 #[derive(Clone, Copy, Debug)]
 pub struct LockReport<'a> {
     pub(crate) table: &'a LockTable,
-    pub(crate) faults: &'static [LockFault],
     pub(crate) cells: &'a [Option<Cell>],
 }
 
@@ -49,7 +48,7 @@ impl Standing<'_> {
 impl<'a> LockReport<'a> {
     /// Returns each row with its cells.
     pub fn rows(self) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
-        self.table.rows.iter().zip(self.cells.chunks(self.faults.len()))
+        self.table.rows.iter().zip(self.cells.chunks(LockFault::COLUMNS.len()))
     }
 
     /// Returns the same in the order for a reader: the user's own row, and then those that run the table's job.
@@ -102,16 +101,22 @@ impl<'a> LockReport<'a> {
         for (row, cells) in self.rows().filter(|(row, _)| !row.has_no_lock()) {
             let cells: Vec<&Cell> = cells.iter().flatten().collect();
             let does_job = |cell: &&Cell| cell.gets_work_done() || cell.mark() == Mark::Damage;
-            if cells.len() == self.faults.len() && row.token != Token::Missing && cells.iter().any(does_job) {
+            if cells.len() == LockFault::COLUMNS.len()
+                && row.token != Token::Missing
+                && cells.iter().any(does_job)
+            {
                 fit.push((row, cells));
-            } else if cells.len() < self.faults.len() && row.token != Token::Missing && row.is_granted() {
+            } else if cells.len() < LockFault::COLUMNS.len()
+                && row.token != Token::Missing
+                && row.is_granted()
+            {
                 standing.unfinished.push(row);
             } else {
                 standing.unfit.push(row);
             }
         }
         standing.is_damage_common = true;
-        for (column, fault) in self.faults.iter().enumerate() {
+        for (column, fault) in LockFault::COLUMNS.iter().enumerate() {
             let least = fit.iter().map(|(_, cells)| cells[column].harm()).min().unwrap_or(Harm::None);
             if least != Harm::None {
                 standing.common.push(*fault);

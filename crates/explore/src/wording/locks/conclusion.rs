@@ -53,7 +53,9 @@ impl LockReport<'_> {
         let except = if retry.is_some() { ", except for the holder's own retry" } else { "" };
         let (first, mut clauses) =
             (standing.first_sentence(self.table.setup.has_presets, except), Vec::new());
-        if self.table.setup.has_presets && (1..self.faults.len()).contains(&common.len()) && !best.is_empty()
+        if self.table.setup.has_presets
+            && (1..LockFault::COLUMNS.len()).contains(&common.len())
+            && !best.is_empty()
         {
             clauses.push(format!("{} safe under the other faults{except}", subject(best, "stays", "stay")));
         }

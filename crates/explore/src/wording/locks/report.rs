@@ -12,42 +12,9 @@ use crate::wording::marks::CellText;
 
 const NO_RESULT: &str = "The lock is not granted even without a fault, or the search was interrupted.";
 
-/// In these functions, `cells` has the results of [`LockTable::searches`]. [`LockTable::report`] has all columns.
 impl LockTable {
     /// Explains the words in the cells.
     pub const LEGEND: &str = "A cell has its worst sampled run and its longest idle time.";
-
-    fn short_report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {
-        LockReport { table: self, faults: &LockFault::ALL, cells }
-    }
-
-    /// Returns each row with its cells.
-    pub fn with_cells<'a>(
-        &'a self,
-        cells: &'a [Option<Cell>],
-    ) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
-        self.short_report(cells).rows()
-    }
-
-    /// Returns a line for each fault, and for each row that has needs or settings.
-    pub fn notes(&self) -> Vec<String> {
-        self.short_report(&[]).setup_notes()
-    }
-
-    /// Returns a line for each row that fails without any fault.
-    pub fn faultless_notes(&self, cells: &[Option<Cell>]) -> Vec<String> {
-        self.short_report(cells).faultless_notes()
-    }
-
-    /// Returns [`LockReport::json`] for these cells.
-    pub fn json(&self, cells: &[Option<Cell>]) -> Value {
-        self.short_report(cells).json()
-    }
-
-    /// Returns [`LockReport::markdown`] for these cells.
-    pub fn markdown(&self, cells: &[Option<Cell>], page: Option<&str>) -> String {
-        self.short_report(cells).markdown(page)
-    }
 }
 
 impl LockReport<'_> {
@@ -80,8 +47,10 @@ impl LockReport<'_> {
 
     fn setup_notes(self) -> Vec<String> {
         let setup = &self.table.setup;
-        let mut notes: Vec<_> =
-            self.faults.iter().map(|fault| format!("{}: {}.", fault.title(), fault.text(setup))).collect();
+        let mut notes: Vec<_> = LockFault::COLUMNS
+            .iter()
+            .map(|fault| format!("{}: {}.", fault.title(), fault.text(setup)))
+            .collect();
         for row in &self.table.rows {
             let mut sentences = Vec::from_iter(row.needs());
             if row.problem.is_none() {
@@ -149,20 +118,18 @@ impl LockReport<'_> {
             (fault.name().to_owned(), cell.map_or_else(empty, Cell::json))
         };
         let mut entries: Vec<_> =
-            self.faults.iter().zip(cells).map(|(fault, cell)| entry(*fault, cell.as_ref())).collect();
-        if !self.faults.contains(&LockFault::Failover) {
-            let [one, all] =
-                LockFault::OF_SERVERS.map(|fault| cells.iter().flatten().find(|cell| cell.fault == fault));
-            let worse = one.zip(all).and_then(|(one, all)| Cell::of_failover(row, one, all));
-            entries.push(entry(LockFault::Failover, worse.as_ref()));
-        }
+            LockFault::COLUMNS.iter().zip(cells).map(|(fault, cell)| entry(*fault, cell.as_ref())).collect();
+        let [one, all] =
+            LockFault::OF_SERVERS.map(|fault| cells.iter().flatten().find(|cell| cell.fault == fault));
+        let worse = one.zip(all).and_then(|(one, all)| Cell::of_failover(row, one, all));
+        entries.push(entry(LockFault::Failover, worse.as_ref()));
         entries.into_iter().collect()
     }
 
     /// Returns the conclusion, the table and its setup as Markdown. With the address of a `page`, each cell links to
     /// its run.
     pub fn markdown(self, page: Option<&str>) -> String {
-        let titles: Vec<_> = self.faults.iter().map(|fault| fault.title()).collect();
+        let titles: Vec<_> = LockFault::COLUMNS.iter().map(|fault| fault.title()).collect();
         let mut out = format!("{}\n\n", self.conclusion());
         let _ = write!(out, "| Lock | {} |\n|---|{}\n", titles.join(" | "), "---|".repeat(titles.len()));
         let mut links = String::new();
