@@ -2,4 +2,4 @@
 // because they move a package's scripts to another folder without the files next to them.
 import "./inline.js";
 
-export { createFigures, enliven } from "./blocks.js";
+export { createFigures } from "./blocks.js";

@@ -8,6 +8,3 @@ import type { FencePost } from "./fence-post.js";
  * begins with `[` or `{`, or with `data-` attributes on its `pre`. A line takes precedence.
  */
 export function createFigures(root?: ParentNode): FencePost[];
-
-/** @deprecated Use `createFigures`. */
-export const enliven: typeof createFigures;

@@ -6,7 +6,7 @@
 // such as React keep references to their elements.
 
 import { ATTRIBUTES, parseBlock } from "./block-syntax.js";
-import { DEPRECATED, mistakes } from "./fence-post.js";
+import { mistakes } from "./fence-post.js";
 
 /** Elements that contain the code, as documentation tools mark them. */
 const CODE = [
@@ -39,7 +39,7 @@ export function createFigures(root = document) {
     if (figures.has(block)) continue;
     const code = pre.querySelector("code") ?? pre;
     const figure = document.createElement("fence-post");
-    for (const name of [...ATTRIBUTES, DEPRECATED.app]) {
+    for (const name of ATTRIBUTES) {
       const value = pre.getAttribute(`data-${name}`);
       if (value !== null) figure.setAttribute(name, value);
     }
@@ -55,9 +55,6 @@ export function createFigures(root = document) {
   }
   return created;
 }
-
-/** @deprecated Use `createFigures`. */
-export const enliven = createFigures;
 
 /** Returns the outermost element that belongs to the block. */
 function frameOf(pre) {

@@ -509,7 +509,7 @@ export interface Interval {
 }
 
 /** The numbers of a `Verdict`. Times, and numbers that change within the interval, have a lowest and a highest value. */
-export type VerdictRange = { [name in Exclude<keyof Verdict, "orphans">]: number | { min: number; max: number } };
+export type VerdictRange = { [name in keyof Verdict]: number | { min: number; max: number } };
 
 /** Failures of a scenario, and the changes that repair them. */
 export interface Fixes {
@@ -1342,55 +1342,3 @@ export type ObservedCause =
   | "not-sent"
   | "gone"
   | (string & {});
-
-// Deprecated names. TypeScript merges these interfaces with those above.
-
-/** @deprecated Use `run`. */
-export const play: typeof run;
-/** @deprecated Use `Report`. */
-export type Played = Report;
-/** @deprecated Use `CheckResult`. */
-export type Checked = CheckResult;
-/** @deprecated Use `CheckedRun`. */
-export type CheckedPlay = CheckedRun;
-/** @deprecated Use `Counterfactual`. */
-export type Otherwise = Counterfactual;
-
-export interface Report {
-  /** @deprecated Use `stopped_at_us`. */
-  broken_off_us?: number;
-  /** @deprecated Use `counterfactuals`. */
-  otherwise: Counterfactual[];
-}
-
-export interface Verdict {
-  /** @deprecated Use `unfinished`, which counts items. This number counts claims that no worker will finish. */
-  orphans: number;
-}
-
-export interface Load {
-  /** @deprecated Use `max_woken`. */
-  woken_at_most: number;
-}
-
-export interface Why {
-  /** @deprecated Use `numbers`. */
-  lines: string[];
-  /** @deprecated Use `more_cases`. */
-  others: number;
-}
-
-export interface Link {
-  /** @deprecated Use `observable`. */
-  known: boolean | null;
-}
-
-export interface Finding {
-  /** @deprecated Use `text`. */
-  message: string;
-}
-
-export interface CheckResult {
-  /** @deprecated Use `runs`. */
-  plays: CheckedRun[];
-}

@@ -8,7 +8,7 @@ async function fetched(url) {
 }
 
 export { ScenarioError } from "./functions.js";
-export const { run, svg, figure, odds, fix, search, tolerances, tune, compare, importLogs, check, lint, schema, play } = core({
+export const { run, svg, figure, odds, fix, search, tolerances, tune, compare, importLogs, check, lint, schema } = core({
   program: () => fetched(new URL("./headless_bg.wasm", import.meta.url)),
   schema: async () => (await fetched(new URL("./scenario.schema.json", import.meta.url))).text(),
 });

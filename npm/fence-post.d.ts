@@ -157,22 +157,3 @@ declare module "solid-js" {
     }
   }
 }
-
-// Deprecated names. TypeScript merges these interfaces with those above.
-
-export interface FigureVerdict {
-  /** @deprecated Use `explanation`. */
-  because: string;
-}
-
-export interface FencePostEvents {
-  /** @deprecated Use `fencepost-error`. */
-  "fencepost-refused": CustomEvent<{ why: string }>;
-  /** @deprecated Use `fencepost-crash`. */
-  "fencepost-stopped": CustomEvent<{ why: string }>;
-}
-
-export interface FencePostAttributes {
-  /** @deprecated Use `app`. */
-  laboratory?: string;
-}

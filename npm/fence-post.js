@@ -11,21 +11,6 @@ export const CONTROL_OPTIONS = ["control", "value", "label", "caption", "lanes",
 /** Elements inside <fence-post> that can contain the document as text. */
 const TEXT = "script[type='application/toml'], pre";
 
-/** Deprecated names, by their current ones: an attribute, events, and fields of their details. */
-export const DEPRECATED = {
-  app: "laboratory",
-  events: { error: "refused", crash: "stopped" },
-  fields: { message: "why", explanation: "because" },
-};
-
-/** Calls `send` with an event's name and detail, and again with its deprecated name if it has one. */
-export function sendWithDeprecated(send, name, fields) {
-  const detail = { ...fields };
-  for (const [current, old] of Object.entries(DEPRECATED.fields)) if (current in detail) detail[old] = detail[current];
-  send(name, detail);
-  if (DEPRECATED.events[name]) send(DEPRECATED.events[name], detail);
-}
-
 /** Messages that elements show instead of their figures. `fencepost/blocks` adds the mistakes of code blocks. */
 export const mistakes = new WeakMap();
 
@@ -453,7 +438,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   /** Returns the URL in the attribute `app`, if it is valid and uses HTTP or HTTPS. */
   #appUrl() {
-    const app = this.getAttribute("app") ?? this.getAttribute(DEPRECATED.app);
+    const app = this.getAttribute("app");
     if (app === null) return undefined;
     const url = URL.canParse(app, location.href) ? new URL(app, location.href) : undefined;
     return ["http:", "https:"].includes(url?.protocol) ? url.href : undefined;
@@ -482,13 +467,9 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   #emit(name, detail) {
-    sendWithDeprecated(this.#dispatch.bind(this), name, detail);
-    if (name === "crash") this.#removeCrashed(detail.message);
-  }
-
-  #dispatch(name, detail) {
     this.#latest[name] = detail;
     this.dispatchEvent(new CustomEvent(`fencepost-${name}`, { detail, bubbles: true, composed: true }));
+    if (name === "crash") this.#removeCrashed(detail.message);
   }
 
   /** Removes the figure after a crash and shows the element's own content again. */

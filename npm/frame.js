@@ -15,13 +15,12 @@ addEventListener("message", ({ source, data }) => {
   if (source === parent && data?.fencepost !== undefined) receive(data);
 });
 
-function post(type, detail) {
+function send(type, detail) {
   // Any page may receive the messages: they contain no secrets.
   if (parent !== window) parent.postMessage({ fencepost: VERSION, type, ...detail }, "*");
 }
 
-const { CONTROL_OPTIONS, DEPRECATED, linkOf, sendWithDeprecated } = await import("./fence-post.js");
-const send = (type, detail) => sendWithDeprecated(post, type, detail);
+const { CONTROL_OPTIONS, linkOf } = await import("./fence-post.js");
 const figure = document.createElement("fence-post");
 figure.setAttribute("loading", "eager");
 
@@ -75,7 +74,7 @@ new ResizeObserver(() => send("height", { height: Math.ceil(figure.getBoundingCl
 
 const options = new URLSearchParams(location.search);
 setTheme(options.get("theme"));
-for (const name of ["app", DEPRECATED.app, "add-faults", "hide-after", "now", "tune", ...CONTROL_OPTIONS]) {
+for (const name of ["app", "add-faults", "hide-after", "now", "tune", ...CONTROL_OPTIONS]) {
   if (options.has(name)) figure.setAttribute(name, options.get(name));
 }
 openHash();

@@ -100,7 +100,7 @@ export function core(files) {
     }
   }
 
-  return withDeprecated({
+  return {
     async run(document, options = {}) {
       const report = await call("run", document, JSON.stringify(options));
       return (options.format ?? "json") === "json" ? JSON.parse(report) : report;
@@ -121,17 +121,5 @@ export function core(files) {
     check: async (document) => JSON.parse(await call("check", document)),
     lint: async (document) => JSON.parse(await call("lint", document)),
     schema: async () => JSON.parse(await files.schema()),
-  });
-}
-
-/** Adds the deprecated function `play`, and the deprecated field `plays` to the result of `check`. */
-function withDeprecated(functions) {
-  return {
-    ...functions,
-    play: functions.run,
-    async check(document) {
-      const result = await functions.check(document);
-      return { ...result, plays: result.runs };
-    },
   };
 }

@@ -8,8 +8,6 @@ export interface Story {
   takeaway: string;
   /** The document in TOML. */
   document: string;
-  /** @deprecated Use `takeaway`. */
-  moral: string;
 }
 
 /** The built-in scenarios, sorted by name. */

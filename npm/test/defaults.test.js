@@ -57,7 +57,7 @@ const COMMANDS = {
 };
 
 test("each function is compared with its command", () => {
-  const others = ["ScenarioError", "play", "check"];
+  const others = ["ScenarioError", "check"];
   assert.deepEqual(Object.keys(core).sort(), [...Object.keys(COMMANDS), ...others].sort());
 });
 

@@ -50,7 +50,7 @@ function checkType(types, seen, value, type, where) {
     const keys = types.Verdict.map(({ key }) => key);
     Object.keys(value).forEach((key) => assert.ok(keys.includes(key), `${where}.${key}`));
   } else if (type === "VerdictRange") {
-    const keys = types.Verdict.map(({ key }) => key).filter((key) => key !== "orphans");
+    const keys = types.Verdict.map(({ key }) => key);
     assert.deepEqual(Object.keys(value), keys, where);
     Object.entries(value).forEach(([key, item]) => {
       assert.ok([item, item.min + item.max].some(Number.isInteger), `${where}.${key}`);
@@ -111,7 +111,7 @@ test("every scenario has its golden trace, and all JSON matches its type", async
   // No built-in scenario has too many events.
   assert.deepEqual(
     all.filter((key) => !seen.has(key)),
-    ["Report.stopped_at_us", "Report.broken_off_us"],
+    ["Report.stopped_at_us"],
   );
 });
 

@@ -79,7 +79,5 @@ fn entry(name: &str, document: &Document) -> Value {
         "about": text("about"),
         "takeaway": text("takeaway"),
         "variants": variants,
-        // Deprecated name of `takeaway`.
-        "moral": text("takeaway"),
     })
 }

@@ -53,7 +53,6 @@
 #![warn(missing_docs, clippy::wildcard_enum_match_arm)]
 
 mod clock;
-mod deprecated;
 mod fault;
 mod linear;
 mod link;
@@ -70,7 +69,6 @@ mod trace;
 mod world;
 
 pub use clock::{Clock, ClockSegment, Rate};
-pub use deprecated::*;
 pub use fault::{
     Anchor, FailureMode, Fault, FaultAction, FaultId, PausePoint, Side, Target, Trigger, WallOnResume,
 };

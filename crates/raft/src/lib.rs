@@ -70,7 +70,3 @@ pub use read::ReadState;
 pub use replication::Dropped;
 pub use snapshot::Snapshot;
 pub use types::{App, RaftTypes};
-
-/// Old name of [`RaftTypes`].
-#[deprecated(note = "use `RaftTypes`")]
-pub type Speech<A> = RaftTypes<A>;

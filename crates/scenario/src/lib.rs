@@ -23,7 +23,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod deprecated;
 mod explain;
 mod judge;
 mod present;
@@ -31,7 +30,6 @@ mod stories;
 mod words;
 mod world;
 
-pub use deprecated::*;
 pub use explain::outlook::{Outlook, SearchResult};
 pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};
 pub use judge::facts::Facts;

@@ -99,10 +99,8 @@ pub(super) fn verdict(run: &Run, headline: &Headline) -> Vec<(&'static str, JsVa
             Amount::Time(span) => (format!("{}_us", number.name()), (span.as_micros() as f64).into()),
         })
         .collect();
-    let mut named: Vec<(&str, JsValue)> =
+    let named: Vec<(&str, JsValue)> =
         named.iter().map(|(name, value)| (name.as_str(), value.clone())).collect();
-    // Deprecated.
-    named.push(("orphans", (run.orphans() as f64).into()));
     fields.push(("numbers", object(&named)));
     fields
 }

@@ -6,9 +6,6 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 use toml::{Table, Value};
 
-/// Adds the deprecated name of `takeaway`.
-const DEPRECATED: &str = "for (const story of stories) story.moral = story.takeaway;\n";
-
 /// Returns a module that exports `stories`: the name, title, about, takeaway and document of each
 /// scenario in the folder, sorted by name.
 pub(super) fn module(folder: &Path) -> Result<String> {
@@ -20,7 +17,7 @@ pub(super) fn module(folder: &Path) -> Result<String> {
         let text = fs::read_to_string(&file)?;
         out += &entry(&name, &text).with_context(|| format!("in {}", file.display()))?;
     }
-    Ok(out + "];\n" + DEPRECATED)
+    Ok(out + "];\n")
 }
 
 fn entry(name: &str, text: &str) -> Result<String> {

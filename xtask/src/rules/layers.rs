@@ -33,8 +33,8 @@ const FOLDERS: [(&str, &[&str]); 6] = [
         &["model", "placement", "lanes", "build", "pointer", "paint", "schedule", "now", "svg"],
     ),
 ];
-/// Entry points, old names and tests, which may use every layer.
-const ABOVE_ALL: [&str; 7] = ["lib", "main", "bin", "deprecated", "component_tests", "tests", "fixture"];
+/// Entry points and tests, which may use every layer.
+const ABOVE_ALL: [&str; 6] = ["lib", "main", "bin", "component_tests", "tests", "fixture"];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();

@@ -15,10 +15,7 @@ fn errors_fail_the_command_and_have_a_fix() {
     let findings: Value = serde_json::from_str(&ran.stdout).expect("the output is JSON");
     let first = findings[0].as_object().expect("a finding");
     let keys: Vec<&str> = first.keys().map(String::as_str).collect();
-    assert_eq!(
-        keys,
-        ["rule", "level", "variant", "path", "line", "text", "hint", "fix", "message", "document"]
-    );
+    assert_eq!(keys, ["rule", "level", "variant", "path", "line", "text", "hint", "fix", "document"]);
     assert_eq!(first["fix"], json!({ "store.billing.kind": "fenced-row", "lock.token": "counter" }));
 }
 

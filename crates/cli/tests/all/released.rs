@@ -58,7 +58,11 @@ fn once<K: PartialEq, V>(known: &mut Vec<(K, V)>, key: K, compute: impl FnOnce(&
 }
 
 fn verdict(scenario: &Scenario) -> Value {
-    report::json(&simulate(scenario), &[], false)["verdict"].clone()
+    let run = simulate(scenario);
+    let mut verdict = report::json(&run, &[], false)["verdict"].take();
+    // Stored expectations can ask for this number.
+    verdict["orphans"] = run.orphans().into();
+    verdict
 }
 
 /// Returns the numbers of a release's verdict that are different now.

@@ -33,8 +33,7 @@ fn json_has_its_fields_in_their_order() {
             "focus",
             "own_overwrites",
             "programs",
-            "assumptions",
-            "otherwise"
+            "assumptions"
         ]
     );
     assert_eq!(
@@ -42,8 +41,8 @@ fn json_has_its_fields_in_their_order() {
         ["summary", "cause", "from_us", "to_us", "steps", "faults", "tested", "wait"]
     );
     assert_eq!(keys(&run["focus"]["steps"][0]), ["at_us", "process", "text"]);
-    assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain", "lines", "others"]);
-    assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable", "known"]);
+    assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain"]);
+    assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable"]);
     assert_eq!(keys(&run["counterfactuals"][0]), ["what", "set", "sentence", "verdict"]);
     assert_eq!(
         keys(&run["verdict"]),
@@ -63,8 +62,7 @@ fn json_has_its_fields_in_their_order() {
             "longest_takeover_us",
             "spurious_losses",
             "unfinished",
-            "concurrent_work_us",
-            "orphans"
+            "concurrent_work_us"
         ]
     );
     assert_eq!(keys(&run["grants"][0]), ["at_us", "lock", "worker", "token", "until_us", "stops_us"]);
@@ -139,8 +137,7 @@ fn the_trace_comes_when_it_is_asked_for() {
             "programs",
             "assumptions",
             "digest",
-            "trace",
-            "otherwise"
+            "trace"
         ]
     );
     assert!(run["digest"].as_str().is_some_and(|digest| digest.len() == 64));
@@ -263,7 +260,7 @@ fn stories_are_listed() {
     assert!(table.contains(&format!("\n{:width$}  etcd: a nightly billing job\n", "billing")), "{table}");
     assert!(table.contains("\n  --variant unfenced "), "{table}");
     let list: Value = serde_json::from_str(&good(&["stories", "--format", "json"])).expect("a JSON array");
-    assert_eq!(keys(&list[0]), ["name", "title", "about", "takeaway", "variants", "moral"]);
+    assert_eq!(keys(&list[0]), ["name", "title", "about", "takeaway", "variants"]);
     assert_eq!(list[0]["name"], "kleppmann-gc-pause");
     assert_eq!(keys(&list[0]["variants"][0]), ["name", "about"]);
 }

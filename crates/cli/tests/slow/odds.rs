@@ -37,8 +37,6 @@ fn every_interval_has_the_outcome_of_its_runs() {
             for (number, value) in run["verdict"].as_object().expect("a verdict") {
                 let range = &interval["verdict"][number];
                 match value.as_u64().expect("a number") {
-                    // Only single runs have this deprecated number: its release had no `odds`.
-                    _ if number == "orphans" => assert_eq!(*range, Value::Null),
                     value if range.is_object() => {
                         let end = |end: &str| range[end].as_u64().expect("a number");
                         assert!((end("min")..=end("max")).contains(&value), "{set}: {number} = {value}");

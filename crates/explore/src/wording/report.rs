@@ -232,10 +232,7 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
         let number = |number: &VerdictNumber| {
             (number.json_name().to_owned(), number.of(&found.verdict).integer().into())
         };
-        // Deprecated. This verdict has the same type as that of a report.
-        let run = found.document.scenario().ok().map(|scenario| scenario::simulate(&scenario));
-        let orphans = run.map(|run| ("orphans".to_owned(), run.orphans().into()));
-        VerdictNumber::ALL.iter().map(number).chain(orphans).collect::<Map<_, _>>()
+        VerdictNumber::ALL.iter().map(number).collect::<Map<_, _>>()
     });
     let Coverage {
         single_faults,

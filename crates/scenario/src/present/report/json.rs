@@ -14,7 +14,7 @@ use crate::present::why::{Counterfactual, Link, Why, why};
 /// `load`, `why`, `counterfactuals`, `assessment`, `focus` and `own_overwrites`; after [`Run::describe`], also `programs`
 /// and `assumptions`. With the trace, also `digest` and `trace`, an array of lines.
 /// Times are true time in microseconds. If the simulation stopped early, `stopped_at_us` has the
-/// time. Deprecated fields come last.
+/// time.
 pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value {
     let mut out = Map::new();
     let mut add = |key: &str, value: Value| {
@@ -51,9 +51,7 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
         add("digest", run.digest().into());
         add("trace", run.trace_lines().map(Value::from).collect());
     }
-    let mut report = Value::Object(out);
-    super::deprecated::add_fields(&mut report, run, otherwise);
-    report
+    Value::Object(out)
 }
 
 /// Returns the report as indented text.

@@ -2,7 +2,6 @@
 
 pub mod code;
 pub mod compare;
-mod deprecated;
 mod json;
 mod load;
 mod markdown;

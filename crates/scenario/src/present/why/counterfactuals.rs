@@ -3,7 +3,6 @@
 use document::{Document, FaultKey, Path, Protection};
 
 use crate::judge::reruns::Reruns;
-use crate::judge::verdict::orphans;
 use crate::judge::verdict::verdict_number::{Amount, VerdictNumber};
 use crate::present::run::Run;
 use crate::words::events::Headline;
@@ -20,8 +19,6 @@ pub struct Counterfactual {
     pub headline: Headline,
     /// Numbers of the verdict that differ; `None` if the simulation stopped before its end.
     pub differs: Option<Vec<Difference>>,
-    /// [`Run::orphans`] of the changed scenario, if it differs.
-    pub orphans: Option<u64>,
 }
 
 /// A number of the verdict that differs.
@@ -57,13 +54,7 @@ fn outcome(
     // Changes that make the document invalid are skipped.
     let trial = reruns.run_edited(document, edits.iter().map(|(path, value)| (path, value)))?;
     let Some(then) = trial.result() else {
-        return Some(Counterfactual {
-            what,
-            edits,
-            headline: Headline::stopped(trial.now()),
-            differs: None,
-            orphans: None,
-        });
+        return Some(Counterfactual { what, edits, headline: Headline::stopped(trial.now()), differs: None });
     };
     let assessor = then.assessor();
     let numbers = VerdictNumber::ALL.iter().map(|number| Difference {
@@ -72,8 +63,7 @@ fn outcome(
         then: number.of(&assessor.verdict),
     });
     let differs = Some(numbers.filter(|difference| difference.now != difference.then).collect());
-    let orphans = Some(orphans(&then.facts, &then.topology)).filter(|count| *count != baseline.orphans());
-    Some(Counterfactual { what, edits, headline: estimated_headline(&assessor), differs, orphans })
+    Some(Counterfactual { what, edits, headline: estimated_headline(&assessor), differs })
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Change> {

@@ -104,7 +104,5 @@ fn finding_json(variant: Option<&str>, finding: &Finding) -> Value {
         "text": message,
         "hint": hint,
         "fix": Some(fix).filter(|fix| !fix.is_empty()),
-        // Deprecated name of `text`.
-        "message": message,
     })
 }
