@@ -5,6 +5,9 @@ mod common;
 #[expect(unreachable_pub, reason = "the file is a module of a library, too")]
 #[path = "../../../../tests/src/folders.rs"]
 mod folders;
+#[expect(unreachable_pub, dead_code, reason = "the file is a module of a library, too")]
+#[path = "../../../../tests/src/golden.rs"]
+mod golden;
 
 #[cfg(unix)]
 mod compare;
@@ -12,6 +15,7 @@ mod fixes;
 mod odds;
 #[cfg(feature = "png")]
 mod png;
+mod results;
 mod search;
 mod shards;
 mod summary;
