@@ -51,6 +51,7 @@ pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};
 pub use stories::{COURSE, FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
 pub use words::events::{Event, Headline, Tone};
+pub use words::reasons::postpone_reason;
 pub use words::{events, terms};
 pub use world::topology::{Group, Member, PlannedFault, Topology};
 pub use world::{recording, topology};

@@ -57,8 +57,8 @@ pub(crate) struct Basis {
     /// Records of the faults and wrong clocks that are causes, and of the others.
     pub(crate) named: Vec<RecordId>,
     pub(crate) others: Vec<RecordId>,
-    /// [`Headline::because`], if it is an estimate that no test has tried to replace.
-    pub(crate) estimate: Option<String>,
+    /// True if the causes come from the trace alone, and no test has tried to replace them.
+    pub(crate) is_estimate: bool,
     /// Result of the run after it has settled, if a test has needed it.
     pub(crate) settled: Option<Judged>,
     /// `None` if the run has no verdict.
@@ -81,17 +81,9 @@ impl Basis {
             numbers: run.numbers(),
             named: records(&attribution.causes),
             others: records(&attribution.others),
-            estimate: None,
+            is_estimate: false,
             settled: attribution.settled,
         }
-    }
-
-    /// Returns the basis of a run's headline, to which a program may have given the result of [`causes`].
-    pub(crate) fn of_headline(run: &Run) -> Self {
-        let is_replaced =
-            run.basis.estimate.as_ref().is_some_and(|estimate| *estimate != run.headline.because);
-        let tested = if is_replaced { Explanation::tested(run) } else { None };
-        tested.map_or_else(|| run.basis.clone(), |tested| tested.basis)
     }
 }
 
@@ -99,7 +91,7 @@ impl Explanation {
     /// Returns the explanation that the trace alone suggests.
     pub(crate) fn estimated(assessor: &Assessor<'_>, trace: &Trace<SimTypes>, logs: &LazyLogs) -> Self {
         let mut explanation = Self::of(assessor, trace, logs, |explainer| explainer.estimate());
-        explanation.basis.estimate = Some(explanation.headline.because.clone());
+        explanation.basis.is_estimate = true;
         explanation
     }
 

@@ -200,7 +200,7 @@ impl Run {
 
     /// Returns true if [`Run::explain`] has something left to test.
     pub fn can_explain(&self) -> bool {
-        !self.is_recorded() && self.basis.estimate.is_some()
+        !self.is_recorded() && self.basis.is_estimate
     }
 
     /// Returns the run after [`Run::explain`].

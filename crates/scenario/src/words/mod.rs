@@ -9,6 +9,7 @@ pub mod events;
 pub(crate) mod explanation;
 mod failover;
 pub(crate) mod phrases;
+pub(crate) mod reasons;
 mod sentence;
 pub mod terms;
 pub(crate) mod verdict;

@@ -13,7 +13,7 @@ fn explained(name: &str) -> Run {
 
 fn explained_with(name: &str, changes: &[(&str, &str)]) -> Run {
     let mut run = simulate(&document(name, changes).scenario().unwrap());
-    run.headline.because = causes(&run);
+    run.explain();
     run
 }
 
@@ -113,7 +113,7 @@ fault = [
 fn of_two_faults_that_each_suffice_the_first_is_named() {
     use EventKind::{Acquired, Expired, FaultStarted, GaveUp, ShutsDown, Stopped};
     let mut run = fencepost_tests::run_text(SHUTDOWN);
-    run.headline.because = causes(&run);
+    run.explain();
     check_run(&run, &["partition", "from 1 s on", "shutdown steps"], &[]);
     let expected = [Acquired, FaultStarted, GaveUp, ShutsDown, Expired, Acquired, Stopped];
     assert_eq!(chain(&run, VerdictNumber::ConcurrentWork), expected);

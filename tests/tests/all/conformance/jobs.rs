@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use document::Document;
-use scenario::facts::IncidentKind;
+use scenario::facts::{IncidentKind, StopCause};
 use scenario::{Data, Run, simulate};
 
 use self::case::{Case, FAULT_AT, Fault, cases};
@@ -85,7 +85,7 @@ fn model(library: &str, case: &Case, phases: Option<Phases>, writes_first: bool)
 fn as_recorded(run: &Run) -> JobRun {
     let seconds = |at: kernel::SimTime| at.as_micros() as f64 / 1e6;
     let gives_up =
-        |what: &IncidentKind| matches!(what, IncidentKind::Stopped { why } if why.contains("dead-letter"));
+        |what: &IncidentKind| matches!(what, IncidentKind::Stopped { why: StopCause::DEAD_LETTERED });
     JobRun {
         workers: run.facts.beliefs.iter().map(|belief| run.name(belief.worker)).collect(),
         starts: run.facts.beliefs.iter().map(|belief| seconds(belief.from)).collect(),

@@ -5,7 +5,7 @@ use kernel::HostId;
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::readings::Reading;
-use crate::judge::facts::{Ending, FaultTarget, IncidentKind, Loss};
+use crate::judge::facts::{Ending, FaultTarget, IncidentKind, Loss, StopCause};
 use crate::judge::verdict::LostBy;
 
 impl Steps<'_> {
@@ -58,7 +58,7 @@ impl Explainer<'_> {
             Event::Checked { passed: true, was_lost: true } if self.time_left(fact.at).is_some() => {
                 self.reading_of_holder(fact.at)
             }
-            Event::CheckFailed | Event::StoppedInTime(IncidentKind::STOP_TIME) => {
+            Event::CheckFailed | Event::StoppedInTime(StopCause::STOP_TIME) => {
                 self.reading_of_holder(fact.at)
             }
             Event::Lost(hold) if matches!(hold.lost, Some((_, LostBy::Holder(Loss::StopTime)))) => {

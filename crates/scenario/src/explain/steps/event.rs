@@ -1,12 +1,12 @@
 //! The events that a step can state.
 
+use actors::HeldBack;
 use kernel::{ProcessId, SimTime, Span};
 
 use crate::explain::candidates::Cause;
 use crate::explain::leaders::NewLeader;
 use crate::judge::facts::{
-    Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, Write,
-};
+    Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, Write, StopCause};
 use crate::judge::verdict::{Hold, Wait};
 
 /// An event of a run, with its time and the process that acts or is affected.
@@ -105,7 +105,7 @@ pub(crate) enum Event<'a> {
         rejected: Option<&'a Write>,
     },
     /// The holder stopped for this reason before it wrote again.
-    StoppedInTime(&'a str),
+    StoppedInTime(StopCause),
     /// No store decided the last write of a holder that had lost its lock.
     WriteUndecided(ProcessId),
     CheckFailed,
@@ -169,7 +169,7 @@ pub(crate) enum Event<'a> {
     /// The worker's transaction was rolled back for this reason.
     RolledBack(&'a str),
     /// The sweeper did not re-queue a job for this reason.
-    HeldBack(&'a str),
+    HeldBack(HeldBack),
 }
 
 /// Way in which a write came to be stale.

@@ -28,7 +28,7 @@ impl Steps<'_> {
                 IncidentKind::AcceptedAlone { writer, .. } => Event::AcceptedAlone(*writer),
                 IncidentKind::RecoveredEntry { writer, item: Some(_), .. } => Event::Recovered(*writer),
                 IncidentKind::RolledBack { why, .. } => Event::RolledBack(why),
-                IncidentKind::HeldBack { why } => Event::HeldBack(why),
+                IncidentKind::HeldBack { why } => Event::HeldBack(*why),
                 _ => continue,
             };
             self.add(Rank::Context, incident.at, incident.process, event);

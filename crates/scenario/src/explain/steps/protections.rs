@@ -101,7 +101,7 @@ impl<'a> Steps<'a> {
                 self.add(Rank::Outcome, stop.at, worker, Event::CheckFailed).is_link = true
             }
             IncidentKind::Stopped { why } | IncidentKind::Restarts { why } => {
-                self.add(Rank::Outcome, stop.at, worker, Event::StoppedInTime(why));
+                self.add(Rank::Outcome, stop.at, worker, Event::StoppedInTime(*why));
             }
             _ => {}
         }

@@ -1,12 +1,13 @@
 //! Steps of the workers: how the subject stopped, and why the others did not go on with the work.
 
+use actors::StopReason;
 use kernel::{ProcessId, SimTime};
 
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
 use crate::explain::wait::MOMENT;
-use crate::judge::facts::{IncidentKind, LockWait, Loss, Write};
+use crate::judge::facts::{IncidentKind, LockWait, Loss, Write, StopCause};
 use crate::judge::verdict::{LostBy, valid_rejections};
 
 /// Number of workers that an explanation lists.
@@ -60,7 +61,7 @@ impl<'a> Steps<'a> {
         let found = facts.incidents.iter().find(|one| {
             let has_consequence = match &one.what {
                 IncidentKind::AwaitsOwnLock { .. } => true,
-                IncidentKind::Stopped { why } => why == IncidentKind::ALREADY_HELD,
+                IncidentKind::Stopped { why } => *why == StopCause::Worker(StopReason::AlreadyHeld),
                 IncidentKind::AcquiredAgain { count: 1, .. } => writes_after_release(one.process, one.at),
                 _ => false,
             };
@@ -154,7 +155,7 @@ impl<'a> Steps<'a> {
         let Some((worker, from)) = missed.attempt else { return };
         let end = facts.incidents.iter().find(|end| {
             let is_stop =
-                matches!(&end.what, IncidentKind::Stopped { why } if why != IncidentKind::TERMINATED);
+                matches!(&end.what, IncidentKind::Stopped { why } if *why != StopCause::TERMINATED);
             is_stop && end.process == worker && (from..=missed.at).contains(&end.at)
         });
         if let Some(end) = end {
@@ -213,8 +214,7 @@ impl<'a> Steps<'a> {
         let Explainer { facts, activity, .. } = self.explainer;
         let over = activity.absences.get(&worker)?.over?;
         let end = facts.incidents.iter().find(|incident| incident.record == over)?;
-        if let IncidentKind::Stopped { why } = &end.what
-            && [IncidentKind::TERMINATED, IncidentKind::DEAD_LETTERED].contains(&&**why)
+        if let IncidentKind::Stopped { why: StopCause::TERMINATED | StopCause::DEAD_LETTERED } = end.what
         {
             return None;
         }

@@ -5,7 +5,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::demands::demands;
 use super::{Assessor, Finding};
-use crate::judge::facts::{Incident, IncidentKind, Loss, Write, WriteKind};
+use crate::judge::facts::{Incident, IncidentKind, Loss, Write, WriteKind, StopCause};
 use crate::judge::verdict::{
     Activity, Hold, LostBy, Period, Wait, covered, instant_work, periods_of, waits, without, without_waits,
 };
@@ -207,7 +207,7 @@ impl<'a> Assessor<'a> {
     pub(crate) fn dead_letter(&self) -> Option<&'a Incident> {
         let mut incidents = self.activity.facts.incidents.iter();
         incidents.find(
-            |end| matches!(&end.what, IncidentKind::Stopped { why } if why == IncidentKind::DEAD_LETTERED),
+            |end| matches!(&end.what, IncidentKind::Stopped { why: StopCause::DEAD_LETTERED }),
         )
     }
 

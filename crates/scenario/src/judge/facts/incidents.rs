@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
+use actors::{HeldBack, StopReason};
 use kernel::{ProcessId, RecordId, SimTime};
+use locks::EndReason;
+use locks::message_queue::Removal;
 
 use super::Belief;
 
@@ -38,6 +41,28 @@ pub struct Incident {
     pub record: RecordId,
 }
 
+/// Reason for which a process stops or starts again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StopCause {
+    /// The reason that the worker has noted.
+    Worker(StopReason),
+    /// A scheduled job leaves out its run because the lock service does not answer.
+    Unanswered,
+    /// A server halts because its disk has lost data.
+    DataLost,
+}
+
+impl StopCause {
+    /// An operator has asked the worker to stop.
+    pub(crate) const TERMINATED: Self = Self::Worker(StopReason::Terminated);
+    /// The lease is over by the worker's own clock.
+    pub(crate) const STOP_TIME: Self = Self::Worker(StopReason::LostLock(EndReason::StopTime));
+    /// The worker has learned from the lock service that its grant is gone.
+    pub(crate) const LOST: Self = Self::Worker(StopReason::LostLock(EndReason::LeaseGone));
+    /// The message has had all of its deliveries.
+    pub const DEAD_LETTERED: Self = Self::Worker(StopReason::Gone(Removal::DeadLettered));
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub enum IncidentKind {
     /// A worker compared its clock with its stop time.
@@ -57,11 +82,11 @@ pub enum IncidentKind {
     /// A holder passed its stop time. It works on until its attempt to release the lock has ended.
     GivesUp { lock: Rc<str> },
     /// A worker started its shutdown steps.
-    ShutsDown { why: String },
+    ShutsDown { why: StopCause },
     /// A worker stopped before the end of its program, or a server halted.
-    Stopped { why: String },
+    Stopped { why: StopCause },
     /// A worker restarted its program.
-    Restarts { why: String },
+    Restarts { why: StopCause },
     /// A worker finished its program.
     Finished,
     /// A schedule started a worker's program.
@@ -154,10 +179,7 @@ pub enum IncidentKind {
         newest: u32,
     },
     /// A sweeper did not re-queue a job although it could have.
-    HeldBack {
-        /// Reason in words.
-        why: String,
-    },
+    HeldBack { why: HeldBack },
     /// The process restarted from an older backup.
     Restored,
     /// The process restarted after a crash.
@@ -176,26 +198,9 @@ impl Incident {
 }
 
 impl IncidentKind {
-    /// Reason of a worker that stops because an operator asked it to.
-    pub(crate) const TERMINATED: &str = "it was asked to stop";
-    /// Reason of a worker that stops because its lease is over by its own clock.
-    pub(crate) const STOP_TIME: &str = "stop time reached";
-    /// Reason of a worker whose client refuses a request for a lock that it holds.
-    pub(crate) const ALREADY_HELD: &str = "it already held the lock, so its second request failed";
-    /// Reason of a worker that has learned from the lock service that its grant is gone.
-    pub(crate) const LOST: &str = "it lost the lock";
-    /// Reason of a worker that stops because it does not wait for a held lock.
-    pub(crate) const SKIPPED: &str = "another worker holds the lock";
-    /// Reason of a scheduled job that leaves out its run because the lock service does not answer.
-    pub(crate) const UNANSWERED: &str = "its request for the lock failed, so it skips this run";
-    /// Reason of a consumer that stops because its message has had all of its deliveries.
-    pub(crate) const DEAD_LETTERED: &str = "the message is in the dead-letter queue";
-    /// Reason of a consumer that starts again because it has prefetched its own message.
-    pub(crate) const PREFETCHED: &str = "it has received the message again during its work";
-
     /// Returns true if the worker stops because it does not wait for a held lock.
     pub fn is_skip(&self) -> bool {
-        matches!(self, Self::Stopped { why } if why == Self::SKIPPED)
+        matches!(self, Self::Stopped { why: StopCause::Worker(StopReason::Taken) })
     }
 
     /// Returns true if the worker leaves the current pass through its program.

@@ -31,7 +31,7 @@ pub(crate) use faults::hit_by;
 pub use faults::{Block, FaultTarget};
 pub use fold::fold;
 pub(crate) use fold::{facts_of, needed_for_verdict};
-pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
+pub use incidents::{Incident, IncidentKind, StopCause, Sweep, SweepKind};
 pub use intervals::FaultInterval;
 pub(crate) use leases::LockDelay;
 pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease, MessageStep};

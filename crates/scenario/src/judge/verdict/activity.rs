@@ -2,7 +2,7 @@
 
 use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
-use crate::judge::facts::{Facts, FaultTarget, Incident, IncidentKind};
+use crate::judge::facts::{Facts, FaultTarget, Incident, IncidentKind, StopCause};
 use crate::world::topology::Topology;
 
 /// Start and end of a period.
@@ -65,7 +65,7 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         let is_terminated = |end: &Incident| {
             end.process == process
                 && end.record >= record
-                && matches!(&end.what, IncidentKind::Stopped { why } if why == IncidentKind::TERMINATED)
+                && matches!(&end.what, IncidentKind::Stopped { why: StopCause::TERMINATED })
         };
         let starts_again =
             topology.scheduled.contains(&process) && !facts.incidents.iter().any(is_terminated);

@@ -4,7 +4,7 @@ use kernel::{Map, ProcessId, SimTime};
 
 use super::Activity;
 use super::activity::{Absences, Period, covered, without};
-use crate::judge::facts::{Belief, Block, Ending, Facts, IncidentKind, Lease, Loss, WriteKind};
+use crate::judge::facts::{Belief, Block, Ending, Facts, IncidentKind, Lease, Loss, WriteKind, StopCause};
 use crate::world::topology::Topology;
 
 /// Work of a worker under a grant. It outlasts the belief if the worker ignores the loss of its
@@ -89,7 +89,7 @@ pub(crate) fn holds<'a>(
 }
 
 fn is_failure(end: &IncidentKind) -> bool {
-    matches!(end, IncidentKind::Stopped { why } if why != IncidentKind::TERMINATED)
+    matches!(end, IncidentKind::Stopped { why } if *why != StopCause::TERMINATED)
 }
 
 fn first_loss<'a>(facts: &'a Facts, belief: &Belief) -> Option<(SimTime, LostBy<'a>)> {

@@ -15,7 +15,6 @@ use crate::judge::assessment::Assessor;
 use crate::judge::facts::{Belief, Block, Facts, IncidentKind, Lease, Stop, SweepKind, Write, WriteKind};
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::judge::verdict::{last_claim, regressions, unfinished_jobs, valid_rejections};
-use crate::present::explanation::Basis;
 use crate::present::run::Run;
 use crate::words::events::Event;
 use crate::world::topology::{Group, Topology};
@@ -60,7 +59,7 @@ impl Why {
 pub fn why(run: &Run) -> Vec<Why> {
     let builder = ChainBuilder { run, assessor: run.assessor(), facts: &run.facts, topology: &run.topology };
     let verdict = &run.verdict;
-    let faults = Basis::of_headline(run);
+    let faults = &run.basis;
     let mut all: Vec<Why> = Vec::new();
     let mut tell = |number, count: u64, case: &dyn Fn() -> Option<Explanation>| {
         let Some(mut case) = (count > 0).then(case).flatten() else { return };

@@ -1,10 +1,12 @@
 //! Events of faults and of clocks that are wrong from the start, and those that belong to no other subject.
 
+use actors::StopReason;
 use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
 use super::missed_faults::{never_started, no_target_text};
 use super::{EventWriter, Tone};
-use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Incident, IncidentKind};
+use crate::words::reasons::postpone_reason;
+use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Incident, IncidentKind, StopCause};
 use crate::words::phrases::{fault_target, period, plural};
 use document::model::{EventKind, FaultKind, Worker};
 use document::text::{drift, length, possessive, reading, rounded_length};
@@ -221,7 +223,7 @@ impl EventWriter<'_> {
                 (EventKind::Stopped, Tone::Plain, format!("{name} stops: {why}"))
             }
             IncidentKind::Restarts { why } => {
-                let is_renamed = why != IncidentKind::PREFETCHED
+                let is_renamed = *why != StopCause::Worker(StopReason::Prefetched)
                     && self.worker(incident.process).is_some_and(Worker::has_new_identity);
                 let how = if is_renamed { " with a new identity" } else { "" };
                 (EventKind::Restarted, Tone::Plain, format!("{name} restarts its program{how}: {why}"))
@@ -230,7 +232,7 @@ impl EventWriter<'_> {
                 if earlier().next().is_some_and(|before| before.what == incident.what) {
                     return None;
                 }
-                (EventKind::Postponed, Tone::Good, format!("{name} holds back: {why}"))
+                (EventKind::Postponed, Tone::Good, format!("{name} holds back: {}", postpone_reason(*why)))
             }
             IncidentKind::Woken { .. } => (
                 EventKind::Notified,

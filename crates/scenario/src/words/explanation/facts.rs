@@ -4,13 +4,13 @@ use document::text::{join_words, possessive, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Narrator;
+use crate::words::reasons::postpone_reason;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact, Gap, TokenFate};
 use crate::judge::assessment::NOTABLE_IDLE;
 use crate::judge::facts::{
-    Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write,
-};
+    Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write, StopCause};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{
     deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural, restart_extra,
@@ -175,7 +175,7 @@ impl Narrator<'_> {
                 by(format!("skipped {} {when}: the lock was taken", plural(count, "run", "runs")))
             }
             Event::ProgramEnded { end, rejected } => by(self.program_end(end, rejected)),
-            Event::StoppedInTime(IncidentKind::STOP_TIME) => {
+            Event::StoppedInTime(StopCause::STOP_TIME) => {
                 by(format!("saw at {at} that its time was up, and stopped before its next write"))
             }
             Event::StoppedInTime(why) => by(format!("stopped at {at}, before its next write: {why}")),
@@ -272,7 +272,7 @@ impl Narrator<'_> {
             }
             Event::Recovered(writer) => by(format!("recovered {} unfinished write at {at}", owner(writer))),
             Event::RolledBack(why) => Phrase::of(name, format!("transaction was rolled back at {at}: {why}")),
-            Event::HeldBack(why) => by(format!("held back at {at}: {why}")),
+            Event::HeldBack(why) => by(format!("held back at {at}: {}", postpone_reason(why))),
         }
     }
 
@@ -389,7 +389,7 @@ impl Narrator<'_> {
                     self.run.name(write.store)
                 )
             }
-            None if why == IncidentKind::STOP_TIME => format!("stopped at {at}: its time was up"),
+            None if *why == StopCause::STOP_TIME => format!("stopped at {at}: its time was up"),
             None => format!("stopped at {at}: {why}"),
         }
     }

@@ -8,7 +8,7 @@ use super::assumed_text;
 use crate::explain::clock_use::renews;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
-use crate::judge::facts::{Block, Ending, IncidentKind, Loss};
+use crate::judge::facts::{Block, Ending, IncidentKind, Loss, StopCause};
 use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, periods_of, unfinished_jobs};
 use crate::words::phrases::{effect_words, instant, is_queue, lock_name, lost_by_in_words, plural};
 use crate::words::sentence::Phrase;
@@ -182,7 +182,7 @@ impl<'a> Assessor<'a> {
         // The answer to a release can be the first news of an expiry.
         let refusal = || {
             let news = facts.incidents.iter().find(|news| {
-                matches!(&news.what, IncidentKind::Stopped { why } | IncidentKind::Restarts { why } | IncidentKind::ShutsDown { why } if why == IncidentKind::LOST)
+                matches!(&news.what, IncidentKind::Stopped { why } | IncidentKind::Restarts { why } | IncidentKind::ShutsDown { why } if *why == StopCause::LOST)
             })?;
             let noun = if is_queue(self.scenario) { "message" } else { "lock" };
             Some(Phrase::by(

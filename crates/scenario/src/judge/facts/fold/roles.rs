@@ -3,7 +3,7 @@
 use kernel::{ProcessId, Record, RecordId, SimTime};
 
 use super::Fold;
-use crate::judge::facts::{Campaign, IncidentKind, LeaderTerm};
+use crate::judge::facts::{Campaign, IncidentKind, LeaderTerm, StopCause};
 use actors::types::SimTypes;
 
 impl Fold<'_> {
@@ -36,8 +36,7 @@ impl Fold<'_> {
             raft::Note::Halted(_) => {
                 self.leader_term_ends(process, at);
                 self.campaign_ends(process, at);
-                let why = "its disk has lost data that it had promised to keep".to_owned();
-                self.incident(id, at, process, IncidentKind::Stopped { why });
+                self.incident(id, at, process, IncidentKind::Stopped { why: StopCause::DataLost });
             }
         }
     }

@@ -1,15 +1,13 @@
 //! Actions of workers and sweepers.
 
 use kernel::{InputKind, ProcessId, Record, RecordId, RecordKind, SimTime};
-use locks::EndReason;
-use locks::message_queue::Removal;
 use stores::Op;
 
 use super::locks::micros;
 use super::{Fold, SentRequest};
-use crate::judge::facts::{IncidentKind, LeftoverHold, SentWrite, Sweep, SweepKind};
+use crate::judge::facts::{IncidentKind, LeftoverHold, SentWrite, StopCause, Sweep, SweepKind};
 use actors::types::SimTypes;
-use actors::{HeldBack, StopReason, SweeperNote, WorkerNote};
+use actors::{StopReason, SweeperNote, WorkerNote};
 
 impl Fold<'_> {
     pub(super) fn work(&mut self, id: RecordId, record: &Record<SimTypes>, note: &WorkerNote) {
@@ -31,17 +29,17 @@ impl Fold<'_> {
                 }
             }
             WorkerNote::ShutsDown { why } => {
-                self.incident(id, at, process, IncidentKind::ShutsDown { why: stop_reason(why) });
+                self.incident(id, at, process, IncidentKind::ShutsDown { why: StopCause::Worker(*why) });
             }
             WorkerNote::Stopped { why } => {
                 self.lock_wait_ends(process, at);
                 let is_unanswered = *why == StopReason::Taken && self.follows_no_answer(record);
-                let why = if is_unanswered { IncidentKind::UNANSWERED.into() } else { stop_reason(why) };
+                let why = if is_unanswered { StopCause::Unanswered } else { StopCause::Worker(*why) };
                 self.incident(id, at, process, IncidentKind::Stopped { why });
             }
             WorkerNote::Restarts { why } => {
                 self.forget_second_acquires(process, at);
-                self.incident(id, at, process, IncidentKind::Restarts { why: stop_reason(why) });
+                self.incident(id, at, process, IncidentKind::Restarts { why: StopCause::Worker(*why) });
             }
             &WorkerNote::Starts { left_out, period } => {
                 self.incident(id, at, process, IncidentKind::Starts { left_out, period })
@@ -109,7 +107,7 @@ impl Fold<'_> {
         let Record { at, process: sweeper, .. } = *record;
         let (kind, store, owner) = match note {
             SweeperNote::HeldBack(why) => {
-                return self.incident(id, at, sweeper, IncidentKind::HeldBack { why: postpone_reason(why) });
+                return self.incident(id, at, sweeper, IncidentKind::HeldBack { why });
             }
             SweeperNote::OrphanSeen(store, owner) => (SweepKind::OrphanSeen, store, owner),
             SweeperNote::OrphanConfirmed(store, owner) => (SweepKind::OrphanConfirmed, store, owner),
@@ -123,40 +121,5 @@ impl Fold<'_> {
             kind,
             record: id,
         });
-    }
-}
-
-fn postpone_reason(why: HeldBack) -> String {
-    match why {
-        HeldBack::Grace => "the lock service was unreachable until a moment ago".into(),
-        HeldBack::Brake { orphans: 1, claims } => format!("1 of {claims} claims looks orphaned"),
-        HeldBack::Brake { orphans, claims } => format!("{orphans} of {claims} claims look orphaned"),
-        HeldBack::Limit { left } => {
-            let jobs = if left == 1 { "job" } else { "jobs" };
-            format!("it has reached its limit for one pass and leaves {left} {jobs}")
-        }
-    }
-}
-
-fn stop_reason(why: &StopReason) -> String {
-    match why {
-        StopReason::Terminated => IncidentKind::TERMINATED.into(),
-        StopReason::Taken => IncidentKind::SKIPPED.into(),
-        StopReason::Prefetched => IncidentKind::PREFETCHED.into(),
-        StopReason::AlreadyHeld => IncidentKind::ALREADY_HELD.into(),
-        StopReason::Gone(Removal::Acknowledged) => "the message has been acknowledged".into(),
-        StopReason::Gone(Removal::DeadLettered) => IncidentKind::DEAD_LETTERED.into(),
-        StopReason::LostLock(EndReason::Disconnected) => "its connection was closed".into(),
-        StopReason::LostLock(EndReason::StopTime) => IncidentKind::STOP_TIME.into(),
-        StopReason::LostLock(EndReason::LeaseGone) => IncidentKind::LOST.into(),
-        StopReason::LostLock(EndReason::RenewalFailed) => "a renewal failed".into(),
-        StopReason::LostLock(EndReason::GraceExpired) => {
-            "its grace period is over and its session has expired".into()
-        }
-        StopReason::LostLock(
-            EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy | EndReason::Abandoned,
-        ) => "it gave up the lock".into(),
-        StopReason::Rejected(_) => "its write was rejected".into(),
-        StopReason::StopTime => "its stop time had passed when it checked".into(),
     }
 }
