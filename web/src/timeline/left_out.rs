@@ -46,7 +46,7 @@ fn FoldButton(is_of_servers: bool) -> impl IntoView {
     let (ctx, zoom) = (TimelineContext::from_context(), Zoom::from_context());
     let fold = Memo::new(move |_| {
         let layout = ctx.layout.read();
-        match layout.folds.iter().find(|fold| fold.is_of_servers == is_of_servers && fold.has_switch()) {
+        match layout.folds.iter().find(|fold| fold.is_of_servers == is_of_servers) {
             Some(fold) => Some((fold.text.clone(), fold.rect, fold.folded.is_empty())),
             None if !is_of_servers && zoom.shows_others() => {
                 let x = if layout.options.captions == Captions::Above {

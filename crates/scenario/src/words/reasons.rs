@@ -31,7 +31,9 @@ const fn stop_reason(why: StopReason) -> &'static str {
         StopReason::LostLock(EndReason::StopTime) => "stop time reached",
         StopReason::LostLock(EndReason::LeaseGone) => "it lost the lock",
         StopReason::LostLock(EndReason::RenewalFailed) => "a renewal failed",
-        StopReason::LostLock(EndReason::GraceExpired) => "its grace period is over and its session has expired",
+        StopReason::LostLock(EndReason::GraceExpired) => {
+            "its grace period is over and its session has expired"
+        }
         StopReason::LostLock(
             EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy | EndReason::Abandoned,
         ) => "it gave up the lock",

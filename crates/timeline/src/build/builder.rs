@@ -11,9 +11,10 @@ use crate::model::axis::LABEL_OVERHANG;
 use crate::model::contents::Contents;
 use crate::model::options::Sizes;
 use crate::model::servers::ServerItems;
+use crate::model::wait::WaitRow;
 use crate::model::{
-    Captions, Detail, Fold, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene,
-    View, axis, text_width,
+    Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene, View,
+    axis, text_width,
 };
 use crate::placement::{LabelRequest, Obstacle, Space};
 
@@ -29,8 +30,6 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) lanes: Lanes,
     pub(crate) layout: Layout,
     pub(crate) named_holds: NamedHolds,
-    pub(crate) servers: ServerItems,
-    pub(crate) contents: Contents,
     /// Space for labels.
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
@@ -71,6 +70,10 @@ impl<'a> LayoutBuilder<'a> {
             steps: Vec::new(),
             lease_ends: Vec::new(),
             folds: Vec::new(),
+            shared: lanes.shared.clone(),
+            servers: ServerItems::default(),
+            wait: WaitRow::default(),
+            contents: Contents::default(),
             markers: Vec::new(),
             outcomes: None,
             hosts: Vec::new(),
@@ -117,8 +120,6 @@ impl<'a> LayoutBuilder<'a> {
             lanes,
             layout,
             named_holds: NamedHolds::of(scene),
-            servers: ServerItems::default(),
-            contents: Contents::default(),
             requests: Vec::with_capacity(64),
             space,
             last_x: hidden_from.min(scale.right()).max(scale.left()),
@@ -245,18 +246,7 @@ impl<'a> LayoutBuilder<'a> {
         }
     }
 
-    /// Returns the fold that carries the items for which a layout has no field.
-    pub(super) fn first_fold(&mut self) -> &mut Fold {
-        if self.layout.folds.is_empty() {
-            self.layout.folds.push(Fold::default());
-        }
-        &mut self.layout.folds[0]
-    }
-
-    pub(super) fn finish(mut self) -> Layout {
-        if self.contents != Contents::default() {
-            self.first_fold().contents = std::mem::take(&mut self.contents);
-        }
+    pub(super) fn finish(self) -> Layout {
         let Self { mut layout, lanes, requests, mut space, scene, .. } = self;
         layout.labels.extend(space.place(&requests));
         layout.lanes = lanes.lanes;

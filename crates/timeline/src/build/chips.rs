@@ -64,7 +64,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: &Run) {
     for write in pale {
         chip(builder, &shown, write);
     }
-    builder.servers.protocol.chips.reverse();
+    builder.layout.servers.protocol.chips.reverse();
     for write in writes {
         replacement(builder, &shown, &logs.writes[write]);
     }
@@ -131,10 +131,10 @@ fn commit_mark(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize)
         width: SMALL_COMMIT,
     };
     if !mark.is_strong {
-        return builder.servers.protocol.commits.push((mark, String::new()));
+        return builder.layout.servers.protocol.commits.push((mark, String::new()));
     }
     let (area, text) = fit(builder, centre, texts(builder, run, entry, true), true, CHIP_HEIGHT);
-    let is_first = builder.servers.protocol.commits.iter().all(|(earlier, _)| !earlier.is_strong);
+    let is_first = builder.layout.servers.protocol.commits.iter().all(|(earlier, _)| !earlier.is_strong);
     let waiting = entry.lease.map(|lease| &run.facts.leases[lease]).filter(|lease| lease.granted > *at);
     let queued = waiting.map(|lease| format!("committed: {} is queued", run.name(lease.worker)));
     let labels: &[&str] = match &queued {
@@ -145,7 +145,7 @@ fn commit_mark(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize)
         None => &[],
     };
     builder.label_event(area, hue, if is_first { 1 } else { 2 }, labels);
-    builder.servers.protocol.commits.push((CommitMark { width: area.w, ..mark }, text));
+    builder.layout.servers.protocol.commits.push((CommitMark { width: area.w, ..mark }, text));
 }
 
 fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
@@ -155,7 +155,7 @@ fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
         if shown.named.is_none() {
             let (rect, text) = fit(builder, centre, vec!["snapshot".to_owned()], false, NARROW);
             let (hue, is_strong, is_hollow, is_committed) = (Hue::Plain, false, false, true);
-            builder.servers.protocol.chips.push(Chip {
+            builder.layout.servers.protocol.chips.push(Chip {
                 lane,
                 write: index,
                 rect,
@@ -176,7 +176,7 @@ fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
     }
     let (hue, is_strong, is_hollow) = (hue_of(builder, entry), entry.decides_grant(), entry.never_commits());
     let (rect, text) = fit(builder, centre, texts, is_strong, NARROW);
-    builder.servers.protocol.chips.push(Chip {
+    builder.layout.servers.protocol.chips.push(Chip {
         lane,
         write: index,
         rect,
@@ -219,7 +219,7 @@ fn replacement(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, write: &LogWr
     let Some(stored) = own_writes.last() else { return };
     let entry = shown.entry(entry);
     let (hue, start) = (hue_of(builder, entry), Point { x: builder.layout.scale.x_within(stored.at), ..end });
-    builder.servers.protocol.replacements.push((start, end, hue));
+    builder.layout.servers.protocol.replacements.push((start, end, hue));
     let owner = entry.worker.map_or("an".to_owned(), |worker| possessive(run.name(worker)));
     let texts = [&*format!("{owner} entry is replaced"), "replaced"];
     let priority = if entry.decides_grant() { 1 } else { 3 };

@@ -7,6 +7,7 @@ use scenario::facts::{Block, FaultTarget};
 
 use crate::build::builder::LayoutBuilder;
 use crate::build::steps::is_in_view;
+use crate::model::servers::ServerItems;
 use crate::model::{Captions, Detail, Fold, LabelStyle, Marker, Rect, text_width};
 use crate::placement::Obstacle;
 
@@ -45,22 +46,14 @@ fn folded(builder: &LayoutBuilder<'_>, are_servers: bool) -> Vec<ProcessId> {
     builder.lanes.folded.iter().copied().filter(|process| is_server(process) == are_servers).collect()
 }
 
-/// Adds the group of the servers, which also carries their roles.
+/// Adds the switch of the servers. A picture with neither that switch nor a role leaves out their messages, too.
 fn servers(builder: &mut LayoutBuilder<'_>, has_switch: bool) {
     let switch = if has_switch { switch_of_servers(builder) } else { None };
-    let items = std::mem::take(&mut builder.servers);
-    if switch.is_some() || !items.roles.is_empty() {
-        let (text, rect) = switch.unwrap_or_default();
-        let (folded, shared) = (folded(builder, true), builder.lanes.shared.clone());
-        builder.layout.folds.push(Fold {
-            is_of_servers: true,
-            folded,
-            text,
-            rect,
-            shared,
-            items,
-            ..Fold::default()
-        });
+    if let Some((text, rect)) = switch {
+        let folded = folded(builder, true);
+        builder.layout.folds.push(Fold { is_of_servers: true, folded, text, rect });
+    } else if builder.layout.servers.roles.is_empty() {
+        builder.layout.servers = ServerItems::default();
     }
 }
 
@@ -101,7 +94,7 @@ fn others(builder: &mut LayoutBuilder<'_>) {
         format!("{} more", folded.len())
     };
     let rect = Rect { x, w: width(builder, &text) + 12.0, ..footer };
-    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect, ..Fold::default() });
+    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect });
 }
 
 fn markers(builder: &mut LayoutBuilder<'_>) {

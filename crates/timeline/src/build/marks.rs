@@ -57,7 +57,7 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
 fn incidents(builder: &mut LayoutBuilder<'_>) {
     for (nth, incident) in builder.scene.facts.incidents.iter().enumerate() {
         let marked = role_of(builder.scene, nth);
-        let has_arrow = builder.servers.stale_answers.iter().any(|answer| answer.incident == nth);
+        let has_arrow = builder.layout.servers.stale_answers.iter().any(|answer| answer.incident == nth);
         if has_arrow {
             continue;
         }

@@ -40,7 +40,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: Option<&Run>) {
             label_grant(builder, run, &arrow);
         }
         label_lost_answer(builder, &arrow);
-        builder.servers.protocol.arrows.push(arrow);
+        builder.layout.servers.protocol.arrows.push(arrow);
     }
 }
 
@@ -145,7 +145,7 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
         return;
     }
     let Some(entry) = message.missing_entry(run) else { return };
-    let mut earlier = builder.servers.protocol.arrows.iter().map(|arrow| arrow.message);
+    let mut earlier = builder.layout.servers.protocol.arrows.iter().map(|arrow| arrow.message);
     if earlier.any(|other| other.to == message.to && other.missing_entry(run).is_some()) {
         return;
     }
@@ -167,7 +167,7 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
 /// Names the first answer that leaves with the commit of its grant.
 fn label_grant(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, line, hue, .. }: &Arrow) {
     let first_commit =
-        builder.servers.protocol.commits.iter().map(|(mark, _)| mark).find(|mark| mark.is_strong);
+        builder.layout.servers.protocol.commits.iter().map(|(mark, _)| mark).find(|mark| mark.is_strong);
     let Some(commit) = first_commit.map(|mark| &run.logs().commits[mark.commit]) else { return };
     let is_grant = message.topic == Topic::Request && message.prominence == Prominence::Strong;
     if !is_grant || (message.from, message.sent) != (commit.leader, commit.at) {

@@ -131,7 +131,11 @@ fn empty_receipts(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     for text in texts {
         rect = Rect { x: rect.right() + GAP, w: text_width(builder, text) + 2.0 * PADDING, ..rect };
         builder.space.occupy(Obstacle::Solid, rect);
-        builder.contents.empty_receipts.push(EmptyReceipt { lane: store.index, rect, text: text.clone() });
+        builder.layout.contents.empty_receipts.push(EmptyReceipt {
+            lane: store.index,
+            rect,
+            text: text.clone(),
+        });
     }
     let all = start.with(&rect);
     builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &["never written"], &|width| {
@@ -157,7 +161,7 @@ fn receipt(
     if let Some(from) = original.filter(|from| from.x < rect.x) {
         builder.space.occupy(Obstacle::Solid, Rect::span(from.x, rect.y, rect.x, rect.centre().y));
     }
-    builder.contents.receipts.push(Receipt {
+    builder.layout.contents.receipts.push(Receipt {
         lane: store.index,
         rect,
         hue: items.writer.map_or(Hue::Plain, |writer| builder.hue(writer)),
@@ -196,13 +200,13 @@ pub(super) fn point_to_first(
 ) {
     let Some(first) = first_receipt(builder, store, item, at) else { return };
     let y = row(store, true).bottom() - GAP;
-    builder.contents.replays.push([mark, Point { y, ..mark }, Point { y, ..first }, first]);
+    builder.layout.contents.replays.push([mark, Point { y, ..mark }, Point { y, ..first }, first]);
     builder.space.occupy(Obstacle::Line, Rect::span(first.x, first.y, mark.x, y));
 }
 
 /// Adds the pale arrow of a write that begins a receipt, if the picture is wide and has few of those. Labels can cover it.
 pub(super) fn add_arrow(builder: &mut LayoutBuilder<'_>, mark: Mark) {
-    let Contents { receipts, arrows, .. } = &mut builder.contents;
+    let Contents { receipts, arrows, .. } = &mut builder.layout.contents;
     let has_room = receipts.len() <= ARROWS_MAX && builder.layout.options.captions != Captions::Above;
     let begins = |receipt: &Receipt| receipt.lane == mark.lane && receipt.items.from == mark.at;
     if has_room && receipts.iter().any(begins) && arrows.iter().all(|other| other.centre != mark.centre) {
@@ -216,7 +220,12 @@ fn in_row<'a>(
     lane: usize,
     are_repeats: bool,
 ) -> impl Iterator<Item = &'a Receipt> {
-    builder.contents.receipts.iter().filter(move |one| one.lane == lane && (one.repeated > 0) == are_repeats)
+    builder
+        .layout
+        .contents
+        .receipts
+        .iter()
+        .filter(move |one| one.lane == lane && (one.repeated > 0) == are_repeats)
 }
 
 /// Says what the receipts are for, unless the label of the damage does.

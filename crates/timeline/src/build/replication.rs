@@ -40,7 +40,8 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
 fn follower_bar(builder: &LayoutBuilder<'_>, mark: &FocusMark) -> Option<(Rect, Rect)> {
     let ((_, lane), x) = builder.lane(mark.process).zip(builder.x(mark.at))?;
     let place = builder.server_bar(&lane, x, x);
-    let mut bars = builder.servers.roles.iter().filter(|bar| bar.role == Role::Follower).map(|bar| bar.rect);
+    let mut bars =
+        builder.layout.servers.roles.iter().filter(|bar| bar.role == Role::Follower).map(|bar| bar.rect);
     let bar = bars.rfind(|bar| bar.contains(place.centre())).unwrap_or(place);
     Some((Rect { w: place.x - bar.x, ..bar }, Rect { w: bar.right() - place.x, ..place }))
 }
@@ -60,7 +61,7 @@ fn copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, arrive
 
 fn timeout(builder: &mut LayoutBuilder<'_>, last_heartbeat: &FocusMark) {
     let Some((_, waiting)) = follower_bar(builder, last_heartbeat) else { return };
-    builder.servers.timeouts.push(if builder.has_logs() {
+    builder.layout.servers.timeouts.push(if builder.has_logs() {
         waiting.with(&row_above(waiting))
     } else {
         waiting
@@ -75,7 +76,7 @@ fn leader_lease(builder: &mut LayoutBuilder<'_>, start: &FocusMark, until: SimTi
         return;
     };
     let bar = builder.server_bar(&lane, x0, x1);
-    builder.servers.leader_leases.push(bar);
+    builder.layout.servers.leader_leases.push(bar);
     let label = BarLabel { hue: Hue::Plain, priority: 1, style: LabelStyle::OnBar, positions: centred };
     builder.label_bar(
         bar,

@@ -65,7 +65,7 @@ fn bar(
         return None;
     }
     let (lane, rect) = area(builder, server, from, until)?;
-    builder.servers.roles.push(RoleBar { lane, rect, role });
+    builder.layout.servers.roles.push(RoleBar { lane, rect, role });
     builder.space.occupy(Obstacle::Bar, rect);
     Some(rect)
 }

@@ -33,7 +33,7 @@ fn answer(builder: &mut LayoutBuilder<'_>, mark: &FocusMark) -> Option<()> {
     let [top, bottom] = [from.y + bend, to.y - bend].map(|y| Point { x: aside, y });
     builder.space.occupy_line(Obstacle::NamedArrow, top, bottom);
     builder.space.occupy_line(Obstacle::NamedArrow, bottom, to);
-    builder.servers.stale_answers.push(StaleAnswer { incident, path: [from, top, bottom, to] });
+    builder.layout.servers.stale_answers.push(StaleAnswer { incident, path: [from, top, bottom, to] });
 
     let short = "stale read";
     let long = write.map_or_else(

@@ -54,7 +54,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>) {
     for label in &row.items.labels {
         builder.space.occupy(Obstacle::Solid, label.area(row.type_scale));
     }
-    builder.first_fold().wait = row.items;
+    builder.layout.wait = row.items;
 }
 
 fn label(text: &str, style: LabelStyle, at: Point) -> Label {

@@ -153,7 +153,7 @@ pub(super) fn of(needs: Needs<'_>, scale: &Scale, members: &[&Member]) -> Vec<Sh
 
 impl Layout {
     pub(crate) fn shared_lanes(&self) -> impl Iterator<Item = &SharedLane> {
-        self.folds.iter().flat_map(|fold| &fold.shared)
+        self.shared.iter()
     }
 
     /// Returns the servers that share the lane of a process, without that process.

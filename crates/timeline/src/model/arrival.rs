@@ -15,13 +15,10 @@ impl Layout {
         };
         layout.marks.retain(stays);
         let is_later = |lane: usize, rect: Rect| lane == own.lane && rect.right() > own.centre.x;
-        for fold in &mut layout.folds {
-            fold.contents.arrows.retain(stays);
-            fold.contents.receipts.retain(|receipt| {
-                !is_later(receipt.lane, receipt.rect)
-                    || (receipt.repeated == 0 && receipt.items.from != own.at)
-            });
-        }
+        layout.contents.arrows.retain(stays);
+        layout.contents.receipts.retain(|receipt| {
+            !is_later(receipt.lane, receipt.rect) || (receipt.repeated == 0 && receipt.items.from != own.at)
+        });
         let damaged: Vec<_> =
             layout.data.extract_if(.., |bar| bar.is_damaged && is_later(bar.lane, bar.rect)).collect();
         let hidden: Vec<_> = self.marks.iter().filter(|mark| mark.is_prominent && !stays(mark)).collect();

@@ -11,7 +11,6 @@ pub struct FencePart {
     pub token: u64,
 }
 
-/// Items for which [`Layout`] has no field.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Contents {
     pub(crate) receipts: Vec<Receipt>,
@@ -27,32 +26,32 @@ pub(crate) struct Contents {
 impl Layout {
     /// Returns the receipts of the stores whose writes add effects. They are painted in place of those stores' [`data`](Self::data).
     pub fn receipts(&self) -> impl Iterator<Item = &Receipt> {
-        self.folds.iter().flat_map(|fold| &fold.contents.receipts)
+        self.contents.receipts.iter()
     }
 
     /// Returns the receipts of the items that are never written.
     pub fn empty_receipts(&self) -> impl Iterator<Item = &EmptyReceipt> {
-        self.folds.iter().flat_map(|fold| &fold.contents.empty_receipts)
+        self.contents.empty_receipts.iter()
     }
 
     /// Returns the parts of the fences of the stores that check tokens. They are painted in place of those stores'
     /// [`fences`](Self::fences).
     pub fn fence_parts(&self) -> impl Iterator<Item = &FencePart> {
-        self.folds.iter().flat_map(|fold| &fold.contents.fence)
+        self.contents.fence.iter()
     }
 
     /// Returns the bars of the workers that go on after they have given up their locks.
     pub fn work_after_loss(&self) -> impl Iterator<Item = &Rect> {
-        self.folds.iter().flat_map(|fold| &fold.contents.work_after_loss)
+        self.contents.work_after_loss.iter()
     }
 
     /// Returns the lines from idempotent replays to the receipts of their items.
     pub fn replays(&self) -> impl Iterator<Item = &[Point; 4]> {
-        self.folds.iter().flat_map(|fold| &fold.contents.replays)
+        self.contents.replays.iter()
     }
 
     pub(crate) fn arrows_to_receipts(&self) -> impl Iterator<Item = &Mark> {
-        self.folds.iter().flat_map(|fold| &fold.contents.arrows)
+        self.contents.arrows.iter()
     }
 
     /// Returns true if a receipt stands for the mark of a write.

@@ -2,9 +2,6 @@
 
 use kernel::{FaultId, ProcessId, SimTime};
 
-use crate::model::contents::Contents;
-use crate::model::servers::ServerItems;
-use crate::model::wait::WaitRow;
 use crate::model::{Hue, Point, Rect};
 
 /// Lane with the leases of a lock.
@@ -129,8 +126,7 @@ pub struct TimingHandle {
 }
 
 /// A group of lanes that can be folded, with the place of its switch.
-#[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Fold {
     /// True for the servers of the lock service, false for the other processes that take no part.
     pub is_of_servers: bool,
@@ -138,17 +134,6 @@ pub struct Fold {
     pub folded: Vec<ProcessId>,
     pub text: String,
     pub rect: Rect,
-    pub(crate) shared: Vec<SharedLane>,
-    pub(crate) items: ServerItems,
-    pub(crate) wait: WaitRow,
-    pub(crate) contents: Contents,
-}
-
-impl Fold {
-    /// Returns false if the picture has no place for the switch. Its `text` and its `rect` are then empty.
-    pub fn has_switch(&self) -> bool {
-        !self.text.is_empty()
-    }
 }
 
 /// A server without a lane of its own.

@@ -7,6 +7,10 @@ use document::model::FaultKind;
 use kernel::{FaultId, HostId, ProcessId, SimTime};
 use scenario::{Group, Member};
 
+use crate::model::contents::Contents;
+use crate::model::items::SharedLane;
+use crate::model::servers::ServerItems;
+use crate::model::wait::WaitRow;
 use crate::model::{
     CandidateBar, ClockLine, DataBar, FailoverShade, Fold, Label, LockLane, Marker, Options, Point, Rect,
     Scale, SkewGap, StepBadge, Tick, TimingHandle,
@@ -86,6 +90,11 @@ pub struct Layout {
     pub is_crowded: bool,
     /// Part of the plot after the end of a run that reached its limit of events.
     pub stopped: Option<Rect>,
+    /// Servers that share the lane of another one.
+    pub(crate) shared: Vec<SharedLane>,
+    pub(crate) servers: ServerItems,
+    pub(crate) wait: WaitRow,
+    pub(crate) contents: Contents,
 }
 
 /// Heading of a group of lanes.

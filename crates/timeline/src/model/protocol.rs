@@ -111,16 +111,12 @@ pub(crate) struct ProtocolItems {
 }
 
 impl Layout {
-    pub(crate) fn protocol(&self) -> impl Iterator<Item = &ProtocolItems> {
-        self.server_items().map(|items| &items.protocol)
-    }
-
     pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
-        self.protocol().flat_map(|items| &items.arrows)
+        self.servers.protocol.arrows.iter()
     }
 
     pub fn chips(&self) -> impl Iterator<Item = &Chip> {
-        self.protocol().flat_map(|items| &items.chips)
+        self.servers.protocol.chips.iter()
     }
 
     pub fn commit_marks(&self) -> impl Iterator<Item = &CommitMark> {
@@ -128,7 +124,7 @@ impl Layout {
     }
 
     pub(crate) fn commits_with_texts(&self) -> impl Iterator<Item = &(CommitMark, String)> {
-        self.protocol().flat_map(|items| &items.commits)
+        self.servers.protocol.commits.iter()
     }
 
     /// Returns true if the picture has more messages than those that it has at every scale.

@@ -44,18 +44,14 @@ pub(crate) struct ServerItems {
 }
 
 impl Layout {
-    pub(crate) fn server_items(&self) -> impl Iterator<Item = &ServerItems> {
-        self.folds.iter().map(|fold| &fold.items)
-    }
-
     /// Returns the roles of the servers that have a lane.
     pub fn roles(&self) -> impl Iterator<Item = &RoleBar> {
-        self.server_items().flat_map(|items| &items.roles)
+        self.servers.roles.iter()
     }
 
     /// Returns the ends of the arrows of stale reads.
     pub fn stale_reads(&self) -> impl Iterator<Item = MessageArrow> {
-        let answers = self.server_items().flat_map(|items| &items.stale_answers);
+        let answers = self.servers.stale_answers.iter();
         answers.map(|&StaleAnswer { path: [from, .., to], .. }| MessageArrow { from, to, arrives: true })
     }
 }

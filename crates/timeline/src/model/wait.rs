@@ -21,11 +21,11 @@ pub(crate) struct WaitRow {
 impl Layout {
     /// Returns the parts of [`Focus::wait`](scenario::Focus::wait) that are in view.
     pub fn wait_bars(&self) -> impl Iterator<Item = &WaitBar> {
-        self.folds.iter().flat_map(|fold| &fold.wait.bars)
+        self.wait.bars.iter()
     }
 
     /// Returns the labels in the row of these parts.
     pub fn wait_labels(&self) -> impl Iterator<Item = &Label> {
-        self.folds.iter().flat_map(|fold| &fold.wait.labels)
+        self.wait.labels.iter()
     }
 }

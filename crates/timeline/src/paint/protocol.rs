@@ -23,7 +23,7 @@ const STRONG: Stroke = Stroke { width: 1.5, alpha: 1.0, cross: 4.0 };
 const DASHED_FROM: f64 = 7.0;
 
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
-    for &(from, to, hue) in layout.protocol().flat_map(|items| &items.replacements) {
+    for &(from, to, hue) in &layout.servers.protocol.replacements {
         pen.with_dashes(4.0, 3.0, |pen| pen.line(&[from, to], 2.0, Tint::of(hue)));
         pen.lines(&cross(to, STRONG), 2.0, Tint::of(hue));
     }

@@ -23,12 +23,12 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
             Role::Follower => pen.fill_round(&bar.rect, 3.0, Tint::Line),
         }
     }
-    for rect in layout.server_items().flat_map(|items| &items.leader_leases) {
+    for rect in &layout.servers.leader_leases {
         pen.stroke_round(rect, 3.0, 2.0, Tint::Paper);
         pen.stroke_round(&rect.grown(1.5, 1.5), 4.0, 2.0, Tint::Ink);
     }
     // The ramp rises as the election timer runs out.
-    for rect in layout.server_items().flat_map(|items| &items.timeouts) {
+    for rect in &layout.servers.timeouts {
         let [top, bottom] = upright(rect.right(), rect.y, rect.bottom());
         pen.with_alpha(0.2, |pen| pen.shape(&[Point { x: rect.x, ..bottom }, top, bottom], ELECTION));
     }
@@ -39,7 +39,7 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
 }
 
 pub(super) fn stale_answers(pen: &mut dyn Pen, layout: &Layout) {
-    for answer in layout.server_items().flat_map(|items| &items.stale_answers) {
+    for answer in &layout.servers.stale_answers {
         let [from, top, bottom, to] = answer.path;
         pen.with_dashes(5.0, 3.0, |pen| pen.line(&[from, top, bottom], 2.0, Tint::Bad));
         pen.arrow(bottom, to, DECISION, 2.0, Tint::Bad);

@@ -198,7 +198,9 @@ fn incident(scene: &Scene<'_>, what: &IncidentKind) -> String {
                 name(scene, *writer)
             )
         }
-        IncidentKind::HeldBack { why } => format!("does not re-queue the job: {}", scenario::postpone_reason(*why)),
+        IncidentKind::HeldBack { why } => {
+            format!("does not re-queue the job: {}", scenario::postpone_reason(*why))
+        }
         IncidentKind::Restored => "restarts from a backup".to_string(),
         IncidentKind::Restarts { why } => format!("restarts its program: {why}"),
         IncidentKind::Restarted => "restarts".to_string(),

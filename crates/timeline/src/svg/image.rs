@@ -262,11 +262,7 @@ pub(super) fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
             caption(pen, lane.caption, name, &note, above, halo);
         }
     }
-    let folds = layout
-        .folds
-        .iter()
-        .filter(|fold| fold.has_switch())
-        .map(|fold| (&fold.text, fold.rect, Tint::InkSoft));
+    let folds = layout.folds.iter().map(|fold| (&fold.text, fold.rect, Tint::InkSoft));
     let markers = layout
         .markers
         .iter()

@@ -6,7 +6,9 @@ use kernel::{ProcessId, SimTime, Span};
 use crate::explain::candidates::Cause;
 use crate::explain::leaders::NewLeader;
 use crate::judge::facts::{
-    Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, Write, StopCause};
+    Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, StopCause,
+    Write,
+};
 use crate::judge::verdict::{Hold, Wait};
 
 /// An event of a run, with its time and the process that acts or is affected.

@@ -7,7 +7,7 @@ use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
 use crate::explain::wait::MOMENT;
-use crate::judge::facts::{IncidentKind, LockWait, Loss, Write, StopCause};
+use crate::judge::facts::{IncidentKind, LockWait, Loss, StopCause, Write};
 use crate::judge::verdict::{LostBy, valid_rejections};
 
 /// Number of workers that an explanation lists.
@@ -154,8 +154,7 @@ impl<'a> Steps<'a> {
         }
         let Some((worker, from)) = missed.attempt else { return };
         let end = facts.incidents.iter().find(|end| {
-            let is_stop =
-                matches!(&end.what, IncidentKind::Stopped { why } if *why != StopCause::TERMINATED);
+            let is_stop = matches!(&end.what, IncidentKind::Stopped { why } if *why != StopCause::TERMINATED);
             is_stop && end.process == worker && (from..=missed.at).contains(&end.at)
         });
         if let Some(end) = end {
@@ -214,8 +213,7 @@ impl<'a> Steps<'a> {
         let Explainer { facts, activity, .. } = self.explainer;
         let over = activity.absences.get(&worker)?.over?;
         let end = facts.incidents.iter().find(|incident| incident.record == over)?;
-        if let IncidentKind::Stopped { why: StopCause::TERMINATED | StopCause::DEAD_LETTERED } = end.what
-        {
+        if let IncidentKind::Stopped { why: StopCause::TERMINATED | StopCause::DEAD_LETTERED } = end.what {
             return None;
         }
         let last = facts.writes.iter().rfind(|write| write.worker == worker && write.sent <= end.at);

@@ -5,7 +5,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::demands::demands;
 use super::{Assessor, Finding};
-use crate::judge::facts::{Incident, IncidentKind, Loss, Write, WriteKind, StopCause};
+use crate::judge::facts::{Incident, IncidentKind, Loss, StopCause, Write, WriteKind};
 use crate::judge::verdict::{
     Activity, Hold, LostBy, Period, Wait, covered, instant_work, periods_of, waits, without, without_waits,
 };
@@ -206,9 +206,7 @@ impl<'a> Assessor<'a> {
     /// Returns the first stop of a consumer because the queue has given up on its message.
     pub(crate) fn dead_letter(&self) -> Option<&'a Incident> {
         let mut incidents = self.activity.facts.incidents.iter();
-        incidents.find(
-            |end| matches!(&end.what, IncidentKind::Stopped { why: StopCause::DEAD_LETTERED }),
-        )
+        incidents.find(|end| matches!(&end.what, IncidentKind::Stopped { why: StopCause::DEAD_LETTERED }))
     }
 
     pub(crate) fn losses(&self) -> impl Iterator<Item = &Hold<'a>> {

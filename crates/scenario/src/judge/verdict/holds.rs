@@ -4,7 +4,7 @@ use kernel::{Map, ProcessId, SimTime};
 
 use super::Activity;
 use super::activity::{Absences, Period, covered, without};
-use crate::judge::facts::{Belief, Block, Ending, Facts, IncidentKind, Lease, Loss, WriteKind, StopCause};
+use crate::judge::facts::{Belief, Block, Ending, Facts, IncidentKind, Lease, Loss, StopCause, WriteKind};
 use crate::world::topology::Topology;
 
 /// Work of a worker under a grant. It outlasts the belief if the worker ignores the loss of its

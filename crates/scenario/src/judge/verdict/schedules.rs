@@ -10,7 +10,7 @@ use document::model::{Step, Worker, items_in};
 use kernel::{ProcessId, RecordId, SimTime, Span};
 
 use super::{Activity, Period, covered, without};
-use crate::judge::facts::{Belief, Block, IncidentKind, Loss, Write, WriteKind, StopCause};
+use crate::judge::facts::{Belief, Block, IncidentKind, Loss, StopCause, Write, WriteKind};
 
 /// Consecutive periods of a schedule that no worker has completed, and that none can start any more.
 #[derive(Clone, Debug)]
@@ -146,8 +146,7 @@ fn member<'a>(activity: &Activity<'_>, process: ProcessId, worker: &'a Worker) -
             }
             IncidentKind::ShutsDown { .. } => End::Open,
             IncidentKind::Finished => End::Finished,
-            IncidentKind::Stopped { why: StopCause::Worker(StopReason::Taken) | StopCause::Unanswered } =>
-            {
+            IncidentKind::Stopped { why: StopCause::Worker(StopReason::Taken) | StopCause::Unanswered } => {
                 End::Skipped { was_taken: incident.what.is_skip() }
             }
             IncidentKind::Stopped { .. } | IncidentKind::Restarted => End::Failed,

@@ -5,9 +5,9 @@ use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
 use super::missed_faults::{never_started, no_target_text};
 use super::{EventWriter, Tone};
-use crate::words::reasons::postpone_reason;
 use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Incident, IncidentKind, StopCause};
 use crate::words::phrases::{fault_target, period, plural};
+use crate::words::reasons::postpone_reason;
 use document::model::{EventKind, FaultKind, Worker};
 use document::text::{drift, length, possessive, reading, rounded_length};
 

@@ -4,17 +4,18 @@ use document::text::{join_words, possessive, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Narrator;
-use crate::words::reasons::postpone_reason;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact, Gap, TokenFate};
 use crate::judge::assessment::NOTABLE_IDLE;
 use crate::judge::facts::{
-    Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write, StopCause};
+    Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, StopCause, Write,
+};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{
     deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural, restart_extra,
 };
+use crate::words::reasons::postpone_reason;
 use crate::words::sentence::Phrase;
 use crate::words::terms::service_name;
 use crate::world::topology::Group;
