@@ -11,7 +11,6 @@ use kernel::{Map, Mono, Now, ProcessId, Span, Wall};
 
 use crate::claim::Claim;
 use crate::record::StoredRecord;
-use crate::redis_replicated::{Peer, State};
 use crate::service::ServiceOutput;
 use crate::{Key, Token, kinds};
 
@@ -32,9 +31,19 @@ struct Stamp {
     region: ProcessId,
 }
 
+/// Message between regions.
+#[derive(Clone, Debug, kernel::TraceText)]
+pub enum Peer {
+    Copy(Rc<ItemCopy>),
+    /// The sender has received the copy with this number.
+    Ack {
+        number: u64,
+    },
+}
+
 /// A version of an item on its way to another region.
 #[derive(Clone, Debug, kernel::TraceText)]
-pub(crate) struct ItemCopy {
+pub struct ItemCopy {
     /// Counts the writes of the sender.
     number: u64,
     lock: Key,
@@ -101,16 +110,15 @@ impl Region {
         peer: &kinds::Peer,
         out: &mut ServiceOutput,
     ) -> Option<Arrived> {
-        let kinds::Peer::Redis(peer) = peer;
+        let kinds::Peer::Region(peer) = peer else { return None };
         let copy = match peer {
-            Peer::State(state) => state.item_copy()?,
-            Peer::Ack { offset, .. } => {
-                self.unconfirmed.retain(|(region, _), copy| (*region, copy.number) != (from, *offset));
+            Peer::Copy(copy) => copy,
+            Peer::Ack { number } => {
+                self.unconfirmed.retain(|(region, _), copy| (*region, copy.number) != (from, *number));
                 return None;
             }
-            Peer::Promote => return None,
         };
-        out.to_peers.push((from, kinds::Peer::Redis(Peer::Ack { epoch: 1, offset: copy.number })));
+        out.to_peers.push((from, kinds::Peer::Region(Peer::Ack { number: copy.number })));
         let own = self.stamps.get(&copy.lock).copied();
         if own.is_some_and(|own| own >= copy.stamp) {
             return None;
@@ -140,8 +148,6 @@ impl Region {
     }
 }
 
-/// The released types of messages cannot grow, so a copy travels in those of Redis's replication.
 fn send(region: ProcessId, copy: &Rc<ItemCopy>, out: &mut ServiceOutput) {
-    let state = State::of_item_copy(Rc::clone(copy));
-    out.to_peers.push((region, kinds::Peer::Redis(Peer::State(Rc::new(state)))));
+    out.to_peers.push((region, kinds::Peer::Region(Peer::Copy(Rc::clone(copy)))));
 }

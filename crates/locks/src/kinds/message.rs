@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::{ProcessId, Wall};
 
 use super::{Reply, Request, RequestPurpose};
-use crate::{Key, claim, etcd, redis_replicated, replicated};
+use crate::{Key, claim, etcd, redis_replicated, regions, replicated};
 
 /// Message between servers and clients.
 #[derive(Clone, Debug, kernel::TraceText)]
@@ -45,6 +45,8 @@ pub enum Msg {
 pub enum Peer {
     /// Between a Redis primary and its replicas.
     Redis(redis_replicated::Peer),
+    /// Between the regions of a global table.
+    Region(regions::Peer),
 }
 
 impl Request {

@@ -199,13 +199,13 @@ impl Service for RedisReplicated {
     }
 
     fn on_peer_message(&mut self, from: ProcessId, peer: &kinds::Peer, now: Now, out: &mut ServiceOutput) {
-        let kinds::Peer::Redis(peer) = peer;
+        let kinds::Peer::Redis(peer) = peer else { return };
         if matches!(peer, Peer::Promote) && !self.is_primary {
             return self.promote(now, out);
         }
         let Some(index) = self.index(from) else { return };
         match peer {
-            Peer::State(state) if state.is_vote() => self.on_vote_of_replica(index, now.mono, out),
+            Peer::Vote { .. } => self.on_vote_of_replica(index, now.mono, out),
             Peer::State(state)
                 if self.is_primary && state.epoch > self.epoch && !self.should_demote(now.mono) => {}
             Peer::State(state) if (state.epoch, Reverse(index)) >= (self.epoch, Reverse(self.primary)) => {

@@ -3,15 +3,14 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use kernel::{Mono, ProcessId, Span, TraceText};
+use kernel::{Mono, ProcessId, Span};
 
 use super::RedisReplicated;
 use super::votes::Votes;
 use crate::claim::ClaimTable;
 use crate::redis::Redis;
-use crate::regions::ItemCopy;
 use crate::service::ServiceOutput;
-use crate::{Note, Token, kinds};
+use crate::{Note, kinds};
 
 /// Interval of the heartbeats between servers.
 pub(super) const PING_EVERY: Span = Span::from_secs(1);
@@ -22,8 +21,10 @@ pub(super) const PING_EPOCH: u64 = 0;
 /// Message between servers.
 #[derive(Clone, Debug, kernel::TraceText)]
 pub enum Peer {
-    /// Sent by a primary: its complete state. A replica sends one as its [vote](State::is_vote).
+    /// Sent by a primary: its complete state.
     State(Rc<State>),
+    /// Sent by a replica that finds the primary of this epoch silent.
+    Vote { epoch: u64 },
     /// Sent by a replica: acknowledges the changes up to `offset`. With the epoch 0, it is a ping.
     Ack {
         /// Epoch of the primary that made the changes.
@@ -36,7 +37,7 @@ pub enum Peer {
 }
 
 /// State of a primary.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, kernel::TraceText)]
 pub struct State {
     /// Number of the failover that promoted the primary.
     pub(super) epoch: u64,
@@ -45,38 +46,9 @@ pub struct State {
     /// Number of changes that the state contains.
     offset: u64,
     redis: Redis,
-    is_vote: bool,
-    /// If set, the message is a copy between [regions](crate::regions), and the other fields are empty.
-    item_copy: Option<Rc<ItemCopy>>,
-}
-
-impl TraceText for State {
-    fn write_text(&self, line: &mut String) {
-        if let Some(copy) = &self.item_copy {
-            copy.write_text(line);
-        } else if self.is_vote {
-            kernel::write_fields(line, &[&self.epoch, &"primary-silent"]);
-        } else {
-            kernel::write_fields(line, &[&self.epoch, &self.started_at, &self.offset, &self.redis]);
-        }
-    }
 }
 
 impl State {
-    pub(crate) fn of_item_copy(copy: Rc<ItemCopy>) -> Self {
-        let (redis, started_at) = (Redis::new(false, Token(0)), Mono::default());
-        Self { epoch: 0, started_at, offset: 0, redis, is_vote: false, item_copy: Some(copy) }
-    }
-
-    pub(crate) fn item_copy(&self) -> Option<&ItemCopy> {
-        self.item_copy.as_deref()
-    }
-
-    /// Returns true if the sender is a replica that finds the primary silent. Nobody copies such a state.
-    pub fn is_vote(&self) -> bool {
-        self.is_vote
-    }
-
     /// Returns the locks that are held in this state.
     pub fn claims(&self) -> &ClaimTable {
         self.redis.keys()
@@ -84,8 +56,7 @@ impl State {
 
     /// Returns true if both states are of the same primary and contain the same changes.
     pub fn repeats(&self, other: &Self) -> bool {
-        self.item_copy.is_none()
-            && (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
+        (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
     }
 }
 
@@ -113,12 +84,11 @@ impl RedisReplicated {
     pub(super) fn state(&self) -> Rc<State> {
         let (epoch, started_at, offset, redis) =
             (self.epoch, self.started_at, self.offset, self.redis.clone());
-        Rc::new(State { epoch, started_at, offset, redis, is_vote: false, item_copy: None })
+        Rc::new(State { epoch, started_at, offset, redis })
     }
 
     pub(super) fn send_vote(&self, out: &mut ServiceOutput) {
-        let vote = State { is_vote: true, ..Rc::unwrap_or_clone(self.state()) };
-        self.send_to_peers(&Peer::State(Rc::new(vote)), out);
+        self.send_to_peers(&Peer::Vote { epoch: self.epoch }, out);
     }
 
     /// Sends the complete state to all other servers, without the changes that the lag still holds back.
@@ -160,7 +130,7 @@ impl RedisReplicated {
         self.peers[index].last_heard = Some(now);
         self.votes = Votes::default();
         self.awaits_answer = false;
-        let State { epoch, started_at, offset, ref redis, .. } = *state;
+        let State { epoch, started_at, offset, ref redis } = *state;
         let version = (epoch, Reverse(index), started_at, offset);
         if version < self.version() {
             return; // The message was delayed; a newer state is already here.

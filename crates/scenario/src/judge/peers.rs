@@ -5,7 +5,7 @@ use std::rc::Rc;
 use actors::types::{Msg, SimTypes};
 use kernel::{InputKind, Record, RecordId, RecordKind, Trace};
 use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Peer, etcd, redis_replicated};
+use locks::{Peer, etcd, redis_replicated, regions};
 use raft::{LogId, Message};
 
 /// The entries of an append.
@@ -39,7 +39,7 @@ pub(crate) enum PeerMessage<'a> {
         entries: Appended<'a>,
         commit: u64,
     },
-    /// A follower has the leader's entries, or a replica the primary's state.
+    /// A follower has the leader's entries, a replica the primary's state, or a region a copy.
     Confirmation,
     /// A follower lacks the entry before the appended ones.
     Rejection,
@@ -56,6 +56,8 @@ pub(crate) enum PeerMessage<'a> {
     State(&'a redis_replicated::State),
     /// A Redis replica finds its primary silent.
     Suspicion,
+    /// A version of an item for another region.
+    ItemCopy,
 }
 
 impl<'a> PeerMessage<'a> {
@@ -68,9 +70,12 @@ impl<'a> PeerMessage<'a> {
                 Self::of_raft(message, Appended::Member)
             }
             locks::Msg::Peer(peer) => match &**peer {
-                Peer::Redis(redis_replicated::Peer::State(state)) if state.is_vote() => Some(Self::Suspicion),
+                Peer::Redis(redis_replicated::Peer::Vote { .. }) => Some(Self::Suspicion),
                 Peer::Redis(redis_replicated::Peer::State(state)) => Some(Self::State(state)),
-                Peer::Redis(redis_replicated::Peer::Ack { .. }) => Some(Self::Confirmation),
+                Peer::Redis(redis_replicated::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
+                    Some(Self::Confirmation)
+                }
+                Peer::Region(regions::Peer::Copy(_)) => Some(Self::ItemCopy),
                 Peer::Redis(redis_replicated::Peer::Promote) => None,
             },
             _ => None,

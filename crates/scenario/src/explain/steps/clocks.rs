@@ -5,7 +5,7 @@ use kernel::HostId;
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::readings::Reading;
-use crate::judge::facts::{Ending, FaultTarget, IncidentKind, Loss, StopCause};
+use crate::judge::facts::{Ending, FaultTarget, Loss, StopCause};
 use crate::judge::verdict::LostBy;
 
 impl Steps<'_> {

@@ -2,7 +2,7 @@
 
 use kernel::{InputKind, Record, RecordKind, TraceText as _};
 use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Logged, Peer, RequestPurpose, etcd, redis_replicated};
+use locks::{Logged, Peer, RequestPurpose, etcd, redis_replicated, regions};
 use raft::Message;
 
 use super::logs::{entry_text, entry_title};
@@ -40,7 +40,7 @@ pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
     let RecordKind::Sent { msg, to, .. } = &record.what else { return false };
     match (msg, redis_message(record)) {
         // A Redis primary sends its state at intervals, also if nothing has changed.
-        (_, Some(redis_replicated::Peer::State(state))) if !state.is_vote() => {
+        (_, Some(redis_replicated::Peer::State(state))) => {
             let earlier =
                 std::iter::successors(run.trace.get(record.previous), |last| run.trace.get(last.previous));
             let mut states =
@@ -71,7 +71,7 @@ pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
 
 fn redis_message(record: &Record<SimTypes>) -> Option<&redis_replicated::Peer> {
     let RecordKind::Sent { msg: Msg::Lock(locks::Msg::Peer(peer)), .. } = &record.what else { return None };
-    let Peer::Redis(peer) = &**peer;
+    let Peer::Redis(peer) = &**peer else { return None };
     Some(peer)
 }
 
@@ -151,23 +151,27 @@ fn of_lock(run: &Run, record: &Record<SimTypes>, msg: &locks::Msg) -> Phrase {
             MemberMsg::Forward { client, request, .. } => forward(*client, request.name()),
             MemberMsg::ForwardReply { client, msg } => back(*client, &of_lock(run, record, msg).name),
         },
-        locks::Msg::Peer(_) => match (redis_message(record), is_heartbeat(run, record)) {
-            (Some(redis_replicated::Peer::State(state)), _) if state.is_vote() => {
-                Phrase::new("primary silent", format!("{from} tells"), " that the primary is silent")
-            }
-            (Some(redis_replicated::Peer::State(_)), false) => {
-                Phrase::new("replicate", format!("{from} replicates its data to"), "")
-            }
-            (Some(redis_replicated::Peer::Ack { .. }), false) => {
-                Phrase::new("ack", format!("{from} tells"), " how much of the data it has")
-            }
-            (_, true) => heartbeat(from),
-            (_, false) => sends(from, "promote", ""),
-        },
+        locks::Msg::Peer(_) if is_heartbeat(run, record) => heartbeat(from),
+        locks::Msg::Peer(peer) => of_peer(from, peer),
         locks::Msg::Request { request: asked, .. } => request(asked),
         locks::Msg::Reply { reply: answer, .. } => reply(from, answer.name()),
         locks::Msg::WatchStarted { .. } => reply(from, "watching"),
         locks::Msg::WatchTriggered { .. } => event(),
+    }
+}
+
+fn of_peer(from: &str, peer: &Peer) -> Phrase {
+    match peer {
+        Peer::Redis(redis_replicated::Peer::Vote { .. }) => {
+            Phrase::new("primary silent", format!("{from} tells"), " that the primary is silent")
+        }
+        Peer::Redis(redis_replicated::Peer::State(_)) | Peer::Region(regions::Peer::Copy(_)) => {
+            Phrase::new("replicate", format!("{from} replicates its data to"), "")
+        }
+        Peer::Redis(redis_replicated::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
+            Phrase::new("ack", format!("{from} tells"), " how much of the data it has")
+        }
+        Peer::Redis(redis_replicated::Peer::Promote) => sends(from, "promote", ""),
     }
 }
 
