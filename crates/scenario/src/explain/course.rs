@@ -13,13 +13,21 @@ use crate::judge::verdict::Activity;
 #[derive(Clone, PartialEq)]
 pub(crate) struct Course {
     entries: Vec<Entry>,
-    /// Times of the other things that a picture shows: deadlines, stop times, releases, waits, campaigns and reads.
-    details: Vec<SimTime>,
+    details: Details,
     /// Time of the last write of each process, by its index.
     last_writes: Vec<Option<SimTime>>,
     /// True if entries were left out, because an edit has removed their process.
     pub(super) has_removed_process: bool,
     pub(super) end: SimTime,
+}
+
+/// The other things that a picture shows.
+#[derive(Clone, Default, PartialEq)]
+struct Details {
+    /// Times of deadlines, stop times, releases, waits, campaigns and reads.
+    times: Vec<SimTime>,
+    /// The reasons for which the holds end.
+    losses: Vec<Loss>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -267,10 +275,11 @@ impl Course {
             let decision = decision(write, late.binary_search(&write.record).is_ok());
             add(write.at, write.worker, What::Wrote { store: write.store, kind: write.kind, decision });
         }
-        Self::new(entries, details(facts), end)
+        let losses = facts.beliefs.iter().filter_map(|belief| Some(belief.ended?.1)).collect();
+        Self::new(entries, Details { times: detail_times(facts), losses }, end)
     }
 
-    fn new(mut entries: Vec<Entry>, details: Vec<SimTime>, end: SimTime) -> Self {
+    fn new(mut entries: Vec<Entry>, details: Details, end: SimTime) -> Self {
         kernel::order::by_key(&mut entries, |entry| (entry.key(), entry.at));
         let mut last_writes = vec![None; entries.last().map_or(0, |last| last.process.index() + 1)];
         for write in entries.iter().filter(|entry| entry.is_write()) {
@@ -386,7 +395,7 @@ pub(crate) fn restarted_by(term: &LeaderTerm, facts: &Facts) -> Option<ProcessId
     })
 }
 
-fn details(facts: &Facts) -> Vec<SimTime> {
+fn detail_times(facts: &Facts) -> Vec<SimTime> {
     let mut times = Vec::new();
     times.extend(facts.leases.iter().flat_map(|lease| &lease.deadlines).map(|deadline| deadline.until));
     times.extend(facts.beliefs.iter().flat_map(|belief| &belief.stops).map(|stop| stop.at));

@@ -169,6 +169,15 @@ fn the_same_number_of_other_duplicates_is_not_the_same_result() {
     }
 }
 
+/// Behind a partition, the holder learns of its loss from the store, and else from the lock service at the same instant.
+#[test]
+fn another_reason_for_a_loss_is_a_change() {
+    let run = drops_of([20_825_000_163].into_iter()).next().unwrap().run.explained();
+    for block in &run.facts.blocks {
+        assert_eq!(fault_defects(&run, block, &run.focus.faults[usize::from(block.fault.0)]), [""; 0]);
+    }
+}
+
 #[test]
 fn the_answer_to_a_drop_is_short_and_true() {
     let (mut found, mut stated, mut idle) = (Vec::new(), 0, 0);
