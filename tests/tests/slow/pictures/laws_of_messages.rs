@@ -116,7 +116,7 @@ fn check_log(run: &Run, layout: &Layout, seen: &mut Seen) {
 #[test]
 fn arrows_have_true_times_and_commits_follow_a_majority() {
     let mut seen = Seen::default();
-    for seed in seeds(sample(200, 3_000)) {
+    for seed in seeds(sample(1_000, 3_000)) {
         let run = simulate(&Document::parse(&draw(seed, Kind::Any).text).unwrap().scenario().unwrap());
         let mut rng = Rng::new(Stream::new(seed, 122, 0));
         println!("seed {seed}");
