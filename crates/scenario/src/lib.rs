@@ -49,7 +49,7 @@ pub use stories::chapters::{CHAPTERS, Chapter, ChapterCaption, ChapterMove, Chap
 pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};
-pub use stories::{COURSE, FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
+pub use stories::{FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
 pub use words::events::{Event, Headline, Tone};
 pub use words::reasons::postpone_reason;
 pub use words::{events, terms};

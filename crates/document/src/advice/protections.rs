@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use crate::advice::remedies::{Remedy, RemedyKind, Role, has_no_token};
+use crate::advice::remedies::{Remedy, RemedyKind, Role};
 use crate::base::{LockKey, Path, StoreKey, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
@@ -61,11 +61,6 @@ impl Document {
         all.extend(remedy(RemedyKind::Counter, None, None));
         all.extend(no_bump);
         all
-    }
-
-    /// Returns the change to a lock service that issues fencing tokens, if the current one does not.
-    pub fn tokens_from_lock_service(&self, scenario: &Scenario) -> Option<Protection> {
-        self.remedy(scenario, RemedyKind::Etcd, None).filter(|_| has_no_token(scenario)).map(turned_on)
     }
 }
 

@@ -5,7 +5,6 @@ use std::fmt;
 use document::model::FaultKind;
 use document::text::{exact_instant, length, rounded_length};
 use kernel::SimTime;
-use scenario::Headline;
 
 use kernel::Span;
 
@@ -125,11 +124,6 @@ impl Safety {
 }
 
 impl SafetyExample {
-    /// Adds what the example needs, such as a longer duration, to a headline that [names its fault](crate::with_safety).
-    pub fn add_duration_to(&self, headline: &mut Headline) {
-        headline.outlook += &self.conditions();
-    }
-
     /// Returns a sentence about the longer duration after a space, if the example needs one.
     fn conditions(&self) -> String {
         let sentence = |duration: Span| {

@@ -86,21 +86,6 @@ pub const fn stories() -> &'static [Story] {
     ]
 }
 
-/// Stories of eleven lessons, in order. The array cannot grow; [`LESSONS`](crate::LESSONS) has the whole course.
-pub const COURSE: [&str; 11] = [
-    "kleppmann-gc-pause",
-    "billing",
-    "redis",
-    "external-api",
-    "redis-failover",
-    "restored-backup",
-    "dynamodb-item",
-    "kubernetes",
-    "sidecar",
-    "sweeper-storm",
-    "none",
-];
-
 /// Returns the story with this name.
 pub fn story(name: &str) -> Option<&'static Story> {
     stories().iter().find(|story| story.name == name)

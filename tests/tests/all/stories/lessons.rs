@@ -9,7 +9,7 @@ use document::model::LessonStep;
 use fencepost_tests::{ScenarioCase, case, cases};
 use kernel::{SimTime, Span};
 use scenario::lesson::{check_expectations, instant};
-use scenario::{COURSE, LESSONS, Run, stories};
+use scenario::{LESSONS, Run, stories};
 
 use super::run::ms;
 
@@ -79,7 +79,6 @@ fn the_course_asks_and_no_answer_is_always_in_the_same_place() {
         .filter(|story| steps(story).iter().any(|step| step.ask.is_some()))
         .collect();
     let mut lessons: Vec<&str> = LESSONS.iter().map(|lesson| lesson.story).collect();
-    assert!(COURSE.iter().all(|story| lessons.contains(story)));
     lessons.sort_unstable_by_key(|story| stories().iter().position(|known| known.name == *story));
     assert_eq!(asking, lessons);
     for story in LESSONS.iter().map(|lesson| lesson.story) {
