@@ -127,7 +127,6 @@ test("`lint` returns findings with their position and a fix", async () => {
     variant: null,
     path: "lock.tll",
     text: "unknown key",
-    message: "unknown key",
     hint: "did you mean `ttl`?",
     fix: null,
   };
