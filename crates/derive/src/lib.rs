@@ -51,8 +51,8 @@ fn expand(input: &DeriveInput) -> Result<Tokens> {
     };
     let (names, help) = (names(input), help(input)?);
     Ok(quote! {
-        impl crate::read::Read for #name {
-            fn read(from: &crate::read::Reader<'_>) -> Self { #body }
+        impl ::format::read::Read for #name {
+            fn read(from: &::format::read::Reader<'_>) -> Self { #body }
         }
         #names
         #help
@@ -70,7 +70,7 @@ fn help(input: &DeriveInput) -> Result<Option<Tokens>> {
     }
     let name = &input.ident;
     Ok(Some(quote! {
-        impl crate::read::Keys for #name {
+        impl ::format::read::Keys for #name {
             const KEYS: &'static [(&'static str, &'static str)] = &[#(#entries),*];
         }
     }))

@@ -1,13 +1,13 @@
 //! A document: its tree of values, its text, and the lines of its problems.
 
-use crate::base::{Finding, Location, Problem, Problems, Segment};
 use crate::check;
 use crate::model::{Assumption, Scenario};
 use crate::product::{defaults, inherit};
-use crate::syntax::source::Source;
-use crate::syntax::value::{Table, Value};
-use crate::syntax::{parse, patch, write};
-use crate::values::duration::Dur;
+use format::base::{Finding, Location, Problem, Problems, Segment};
+use format::syntax::source::Source;
+use format::syntax::value::{Table, Value};
+use format::syntax::{parse, patch, write};
+use format::values::duration::Dur;
 
 /// A scenario document: its values, and the text from which they were read. Equality compares the
 /// values only.

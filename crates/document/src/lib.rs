@@ -24,43 +24,39 @@
 //! ```
 
 mod advice;
-mod base;
 mod check;
 mod document;
 mod edit;
 pub mod model;
 pub mod product;
-mod read;
 #[cfg(feature = "schema")]
 mod schema;
-mod syntax;
 pub mod text;
 mod upgrade;
-mod values;
 
 pub use self::advice::lint;
 pub use self::advice::new_document;
 pub use self::advice::protections::{Protection, ProtectionEffect};
 pub use self::advice::remedies;
 pub use self::advice::risks;
-pub use self::base::limits;
-pub use self::base::nearest::{hint, nearest};
-pub use self::base::path::*;
-pub use self::base::problem::{Problem, Problems};
 pub use self::check::hints::StandIn;
 pub use self::document::Document;
 pub use self::edit::changes::{Change, ValueChange};
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
-pub use self::syntax::comments::without_comments;
-pub use self::syntax::decode::decode;
-pub use self::syntax::recognize::is_scenario_file;
-pub use self::syntax::value::{Table, Value};
 pub use self::text::fault_text;
 pub use self::text::help;
-pub use self::values::anchor;
-pub use self::values::chance::Chance;
-pub use self::values::clock_time::ClockTime;
-pub use self::values::duration::{Dur, SignedDur};
-pub use self::values::expected::Expected;
-pub use self::values::range::DurRange;
+pub use format::base::limits;
+pub use format::base::nearest::{hint, nearest};
+pub use format::base::path::*;
+pub use format::base::problem::{Problem, Problems};
+pub use format::syntax::comments::without_comments;
+pub use format::syntax::decode::decode;
+pub use format::syntax::recognize::is_scenario_file;
+pub use format::syntax::value::{Table, Value};
+pub use format::values::anchor;
+pub use format::values::chance::Chance;
+pub use format::values::clock_time::ClockTime;
+pub use format::values::duration::{Dur, SignedDur};
+pub use format::values::expected::Expected;
+pub use format::values::range::DurRange;

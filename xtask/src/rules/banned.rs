@@ -7,7 +7,8 @@ use anyhow::Result;
 
 use super::{Violation, sources};
 
-const CRATES: [&str; 8] = ["kernel", "raft", "locks", "stores", "actors", "document", "scenario", "timeline"];
+const CRATES: [&str; 9] =
+    ["kernel", "format", "raft", "locks", "stores", "actors", "document", "scenario", "timeline"];
 const BANNED: [&str; 4] = ["HashMap", "HashSet", "Instant::now", "SystemTime"];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {

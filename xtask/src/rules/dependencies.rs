@@ -16,14 +16,19 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 19] = [
+const LAYERS: [Layer; 20] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
-    Layer { name: "locks", dir: "crates/locks", below: &["kernel", "raft"] },
-    Layer { name: "stores", dir: "crates/stores", below: &["kernel"] },
+    Layer { name: "locks", dir: "crates/locks", below: &["kernel", "format", "raft"] },
+    Layer { name: "stores", dir: "crates/stores", below: &["kernel", "format"] },
     Layer { name: "actors", dir: "crates/actors", below: &["kernel", "raft", "locks", "stores"] },
     Layer { name: "derive", dir: "crates/derive", below: &[] },
-    Layer { name: "document", dir: "crates/document", below: &["derive", "kernel"] },
+    Layer { name: "format", dir: "crates/format", below: &["derive", "kernel"] },
+    Layer {
+        name: "document",
+        dir: "crates/document",
+        below: &["derive", "kernel", "format", "locks", "stores"],
+    },
     Layer {
         name: "scenario",
         dir: "crates/scenario",

@@ -8,24 +8,14 @@ use super::Violation;
 use super::sources::{self, Source};
 
 /// Folders, each with its layers from the lowest to the highest. Spaces separate the modules of one layer.
-const FOLDERS: [(&str, &[&str]); 6] = [
+const FOLDERS: [(&str, &[&str]); 7] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
     ),
-    (
-        "crates/document/src",
-        &[
-            "base",
-            "syntax",
-            "read values",
-            "model product",
-            "check",
-            "document edit upgrade",
-            "advice text schema",
-        ],
-    ),
+    ("crates/format/src", &["base", "syntax", "read values", "schema"]),
+    ("crates/document/src", &["model product", "check", "document edit upgrade", "advice text schema"]),
     ("crates/explore/src", &["kit", "questions", "wording"]),
     ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
     (

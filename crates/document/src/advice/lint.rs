@@ -13,11 +13,11 @@ use kernel::Span;
 
 use crate::advice::remedies::{Remedy, RemedyKind};
 use crate::advice::risks::Risk;
-use crate::base::{Path, Problem, skip_invalid};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 pub use crate::model::requires_tokens;
 use crate::model::{Scenario, Store, Worker};
+use format::base::{Path, Problem, skip_invalid};
 
 /// Severity of a finding.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -20,12 +20,12 @@ pub use self::lock_choices::LockChoice;
 pub use self::system::System;
 pub use self::workload::{Workload, WorkloadText};
 use crate::advice::remedies::{RemedyKind, has_no_token};
-use crate::base::{Problem, Problems};
 use crate::document::Document;
 use crate::model::{Lock, PresetName, Timestamps};
-use crate::syntax::value::Value;
 use crate::text::length;
-use crate::values::duration::Dur;
+use format::base::{Problem, Problems};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// A possible answer to one of the questions.
 #[derive(Debug)]

@@ -1,12 +1,12 @@
 //! Edits that the page offers as one click. Each results in a valid document and includes all edits
 //! that follow from it.
 
-use crate::base::{Location, LockKey, Path, Problem, Problems, Segment, StoreKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{FaultKind, KINDS, StoreKind};
-use crate::syntax::value::Value;
-use crate::values::duration::Dur;
+use format::base::{Location, LockKey, Path, Problem, Problems, Segment, StoreKey};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// Maximum number of rounds in which newly invalid values are removed.
 const ROUNDS_MAX: usize = 8;

@@ -3,11 +3,11 @@
 use kernel::Span;
 
 use crate::advice::remedies::{Remedy, RemedyKind, Role};
-use crate::base::{LockKey, Path, StoreKey, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Fault, Lock, Scenario, Store, StoreKind};
 use crate::text::possessive;
+use format::base::{LockKey, Path, StoreKey, WorkerKey};
 
 /// Protection that a document can turn on or off.
 #[derive(Clone, PartialEq, Eq, Debug)]

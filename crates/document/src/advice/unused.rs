@@ -3,10 +3,10 @@
 //! They are warnings, not errors: a user who switches the lock service or a mode can switch back
 //! without losing them.
 
-use crate::base::{Owner, Path, Problem};
 use crate::document::Document;
 use crate::model::{Lock, Pooler, Scenario};
-use crate::syntax::value::{Table, Value};
+use format::base::{Owner, Path, Problem};
+use format::syntax::value::{Table, Value};
 
 /// Keys that only a pooler in transaction mode uses.
 const OF_POOLER: [&str; 4] = ["pool_size", "server_lifetime", "server_idle_timeout", "round_robin"];

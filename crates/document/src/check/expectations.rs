@@ -1,9 +1,9 @@
 //! Checks that expectations are not empty and refer to existing processes.
 
 use super::Checker;
-use crate::base::{Location, hint};
 use crate::model::{Availability, Data, Expect, ExpectAssessment};
-use crate::values::anchor::ProcessKind;
+use format::base::{Location, hint};
+use format::values::anchor::ProcessKind;
 
 impl Checker<'_> {
     pub(super) fn expectations(&mut self) {

@@ -4,10 +4,10 @@ use kernel::{SimTime, Span};
 
 use super::Checker;
 use super::processes::ROLES;
-use crate::base::limits::NTH_MAX;
-use crate::base::{Location, hint};
 use crate::model::{After, At, ClaimMethod, Fault, Lock, Names, PLAIN_KINDS, Store, StoreKind};
-use crate::values::anchor::{self, ProcessKind};
+use format::base::limits::NTH_MAX;
+use format::base::{Location, hint};
+use format::values::anchor::{self, ProcessKind};
 
 /// Kind of target.
 #[derive(Clone, Copy, PartialEq, Eq)]

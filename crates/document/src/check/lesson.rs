@@ -2,10 +2,10 @@
 
 use super::Checker;
 use super::processes::ROLES;
-use crate::base::limits::OPTIONS_MAX;
-use crate::base::{Location, hint};
 use crate::model::{Ask, At, Expect, Focus, LessonStep, Task};
-use crate::values::anchor;
+use format::base::limits::OPTIONS_MAX;
+use format::base::{Location, hint};
+use format::values::anchor;
 
 impl Checker<'_> {
     pub(super) fn lesson(&mut self) {

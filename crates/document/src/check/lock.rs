@@ -3,11 +3,11 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::base::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
-use crate::base::{Location, hint, list};
 use crate::model::{Etcd, KINDS_WITHOUT_EXPIRY, Lock};
-use crate::values::anchor::ProcessKind;
-use crate::values::duration::Dur;
+use format::base::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
+use format::base::{Location, hint, list};
+use format::values::anchor::ProcessKind;
+use format::values::duration::Dur;
 
 /// etcd's defaults (`server/embed/config.go`).
 const HEARTBEAT: Dur = Dur(Span::from_millis(100));

@@ -19,11 +19,11 @@ mod workers;
 use kernel::Span;
 
 use self::processes::Processes;
-use crate::base::limits::*;
-use crate::base::{Finding, Location};
 use crate::model::Scenario;
 use crate::product::defaults::Stated;
-use crate::values::duration::Dur;
+use format::base::limits::*;
+use format::base::{Finding, Location};
+use format::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
 /// inherited settings.

@@ -4,8 +4,8 @@ use unicode_ident::{is_xid_continue, is_xid_start};
 
 use super::Checker;
 use super::processes::RESERVED;
-use crate::base::limits::NAME_CHARS_MAX;
-use crate::base::{Location, Segment, hint};
+use format::base::limits::NAME_CHARS_MAX;
+use format::base::{Location, Segment, hint};
 
 /// Returns the problem with a name; `None` if the name is valid.
 pub(super) fn name_error(name: &str) -> Option<String> {

@@ -2,9 +2,9 @@
 
 use super::Checker;
 use super::processes::{GROUPS, ROLES};
-use crate::base::limits::{PPM_MAX, PPM_MIN};
-use crate::base::{Location, hint};
 use crate::model::Names;
+use format::base::limits::{PPM_MAX, PPM_MIN};
+use format::base::{Location, hint};
 
 impl Checker<'_> {
     pub(super) fn network(&mut self) {

@@ -1,8 +1,8 @@
 //! The processes of a scenario, and the names by which documents refer to them.
 
-use crate::base::Location;
 use crate::model::Scenario;
-use crate::values::anchor::ProcessKind;
+use format::base::Location;
+use format::values::anchor::ProcessKind;
 
 /// Roles, which are resolved when a fault begins.
 pub(super) const ROLES: [&str; 3] = ["leader", "follower", "holder"];

@@ -2,12 +2,12 @@
 
 use super::Checker;
 use super::names::lock_name_error;
-use crate::base::limits::{
+use crate::model::{Lock, Step, nested_steps, visit};
+use format::base::limits::{
     EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
 };
-use crate::base::{Location, hint};
-use crate::model::{Lock, Step, nested_steps, visit};
-use crate::values::anchor::ProcessKind;
+use format::base::{Location, hint};
+use format::values::anchor::ProcessKind;
 
 impl Checker<'_> {
     pub(super) fn programs(&mut self) {

@@ -1,10 +1,10 @@
 //! Checks the keys that only one kind of lock service has.
 
 use super::Checker;
-use crate::base::Location;
-use crate::base::limits::{EPOCH_MAX, KEEPALIVES_MAX, POOL_SIZE_MAX, SYNC_LIMIT_MAX};
 use crate::model::{self, Consistency, Lock, RowRelease, Timestamps};
-use crate::values::duration::Dur;
+use format::base::Location;
+use format::base::limits::{EPOCH_MAX, KEEPALIVES_MAX, POOL_SIZE_MAX, SYNC_LIMIT_MAX};
+use format::values::duration::Dur;
 
 impl Checker<'_> {
     pub(super) fn service(&mut self, at: &Location) {

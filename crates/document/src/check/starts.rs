@@ -3,9 +3,9 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::base::Location;
 use crate::model::{PLAIN_KINDS, Step, Worker, visit};
-use crate::values::duration::Dur;
+use format::base::Location;
+use format::values::duration::Dur;
 
 /// Shortest interval of a schedule.
 const EVERY_MIN: Dur = Dur::secs(1);

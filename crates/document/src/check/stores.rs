@@ -3,13 +3,13 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::base::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
-use crate::base::{Location, list};
 use crate::model::{AdvisoryScope, ClaimMethod, Lock, Pooler, Store, StoreKind, Timestamps};
 use StoreKind::{
     Dynamodb, ExternalApi, FencedRow, IdGenerator, Journal, Kafka, Reservation, S3Manifest, SessionChecked,
     Sql, Unfenced, VersionedRow,
 };
+use format::base::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
+use format::base::{Location, list};
 
 impl Checker<'_> {
     pub(super) fn stores(&mut self) {

@@ -1,8 +1,8 @@
 //! Checks the length of texts.
 
 use super::Checker;
-use crate::base::limits::{EFFECT_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX, VARIANT_CHARS_MAX};
-use crate::base::{Location, hint};
+use format::base::limits::{EFFECT_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX, VARIANT_CHARS_MAX};
+use format::base::{Location, hint};
 
 /// Settings of products that can have a spelling.
 const SPELLED: [&str; 6] =

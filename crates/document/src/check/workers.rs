@@ -3,15 +3,15 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::base::limits::REQUEUES_MAX;
-use crate::base::text::rounded_length;
-use crate::base::{Location, hint, list};
 use crate::model::{
     Backoff, DisconnectAction, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind, TimeoutAction,
     Wait, WaitSupport, Worker, visit, written_store,
 };
 use crate::product::Preset;
-use crate::values::anchor::ProcessKind;
+use format::base::limits::REQUEUES_MAX;
+use format::base::text::rounded_length;
+use format::base::{Location, hint, list};
+use format::values::anchor::ProcessKind;
 
 /// Lock services that store the name of a holder.
 const IDENTITY_KINDS: [&str; 7] = [

@@ -3,10 +3,10 @@
 
 use std::fmt;
 
-use crate::base::{Path, Problem, Segment};
 use crate::document::{Document, Edit};
 use crate::edit::parse_value;
-use crate::syntax::value::{Table, Value, key, name_of};
+use format::base::{Path, Problem, Segment};
+use format::syntax::value::{Table, Value, key, name_of};
 
 /// A difference between two documents. Displayed as a line of TOML with the path as a single key:
 /// `"fault.a-pause.for" = "8s"`; or with a sign: `- "fault.a-pause"` and `+ fault = { kind =

@@ -1,11 +1,11 @@
 //! Lists the keys and words that are valid at a path. The forms of the page are built from them.
 
-use crate::base::Location;
 use crate::document::Document;
 use crate::edit::put;
 use crate::model::Scenario;
-use crate::read::{Completions, completions};
-use crate::syntax::value::{Table, Value};
+use format::base::Location;
+use format::read::{Completions, completions};
+use format::syntax::value::{Table, Value};
 
 /// A string that is not a valid word anywhere.
 const NO_WORD: &str = "?";

@@ -2,11 +2,11 @@
 
 use kernel::Span;
 
-use crate::base::{Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::model::{Scenario, longest_hold};
-use crate::syntax::value::Value;
-use crate::values::duration::Dur;
+use format::base::{Path, Problem, WorkerKey};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 impl Document {
     /// Returns the duration of a worker's job; `None` if it inherits its program, or does no work under a lock.

@@ -17,15 +17,15 @@ mod workers;
 use kernel::Span;
 
 use self::changes::ValueChange;
-use crate::base::{
-    Defect, EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
-};
 use crate::check::hints::path_hint;
 use crate::document::{Document, Edit};
 use crate::model::{KINDS, Scenario, Shape};
 use crate::product::defaults::read_scenario;
-use crate::read::STEP_OPTIONS;
-use crate::syntax::value::{Table, Value, name_of};
+use format::base::{
+    Defect, EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
+};
+use format::read::STEP_OPTIONS;
+use format::syntax::value::{Table, Value, name_of};
 
 /// Maximum number of segments in a path.
 const DEPTH_MAX: usize = 64;

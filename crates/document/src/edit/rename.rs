@@ -1,10 +1,10 @@
 //! Renames processes, faults, locks and effects, together with everything that refers to them.
 
-use crate::base::text::singular;
-use crate::base::{Location, LockKey, Owner, Path, Problem, StoreKey};
 use crate::document::{Document, Edit};
-use crate::syntax::value::{Table, Value};
-use crate::values::anchor;
+use format::base::text::singular;
+use format::base::{Location, LockKey, Owner, Path, Problem, StoreKey};
+use format::syntax::value::{Table, Value};
+use format::values::anchor;
 
 /// Keys whose values name a process or a host, or an event of a process.
 const REFERENCES: [&str; 22] = [

@@ -2,12 +2,12 @@
 
 use kernel::Span;
 
-use crate::base::{FaultKey, LockKey, Owner, Path, Problem};
 use crate::document::Document;
 use crate::model::{Fault, FaultKind};
-use crate::syntax::value::{Table, Value};
-use crate::values::anchor;
-use crate::values::duration::Dur;
+use format::base::{FaultKey, LockKey, Owner, Path, Problem};
+use format::syntax::value::{Table, Value};
+use format::values::anchor;
+use format::values::duration::Dur;
 
 impl Document {
     /// Adds a fault of this kind with typical settings. `on` is the name of the target process;

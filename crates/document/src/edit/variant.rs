@@ -1,8 +1,8 @@
 //! Applies the variants of a scenario.
 
-use crate::base::{Location, Problem, Problems, hint};
 use crate::document::{Document, Edit};
-use crate::syntax::value::{Table, Value};
+use format::base::{Location, Problem, Problems, hint};
+use format::syntax::value::{Table, Value};
 
 impl Document {
     /// Returns the names and descriptions of the variants, in document order.

@@ -1,11 +1,11 @@
 //! Checks the path of a duration that varies.
 
-use crate::base::{FaultKey, Location, Owner, Path, Problem, Problems, Segment, hint, nearest};
 use crate::document::Document;
 use crate::edit::put;
 use crate::model::Scenario;
-use crate::read::reads_duration;
-use crate::syntax::value::Value;
+use format::base::{FaultKey, Location, Owner, Path, Problem, Problems, Segment, hint, nearest};
+use format::read::reads_duration;
+use format::syntax::value::Value;
 
 impl Document {
     /// Checks that `path` is that of a duration, which can vary, and that the duration has an

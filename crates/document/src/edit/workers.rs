@@ -1,9 +1,9 @@
 //! Keys of workers that inherit from each other.
 
-use crate::base::{Owner, Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::product::inherit::OWN_KEYS;
-use crate::syntax::value::Value;
+use format::base::{Owner, Path, Problem, WorkerKey};
+use format::syntax::value::Value;
 
 impl Document {
     /// Returns the path at which the document states a worker's key: its own, or that of a worker that it extends.

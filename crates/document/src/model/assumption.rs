@@ -5,7 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::Scenario;
-use crate::base::{FaultKey, Path};
+use format::base::{FaultKey, Path};
 
 /// A value that no input of `fencepost import` states. It does not change the run. It stops being an assumption
 /// when the document has another value at `key`.

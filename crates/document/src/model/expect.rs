@@ -6,9 +6,9 @@ use kernel::Map;
 use schemars::JsonSchema;
 
 use super::{EventKind, Names};
-use crate::values::duration::Dur;
-use crate::values::expected::Expected;
-use crate::values::range::DurRange;
+use format::values::duration::Dur;
+use format::values::expected::Expected;
+use format::values::range::DurRange;
 
 /// An expected result: a table with at least one of `assessment`, `verdict`, `grant`, `write`,
 /// `event` and `tolerances`. Instants and durations are compared to the millisecond.

@@ -5,9 +5,9 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Names, yes};
-use crate::read::Keys as _;
-use crate::values::chance::Chance;
-use crate::values::duration::{Dur, SignedDur};
+use format::read::Keys as _;
+use format::values::chance::Chance;
+use format::values::duration::{Dur, SignedDur};
 
 /// An instant such as "4s", or an event and a delay.
 #[derive(Clone, Debug, PartialEq, Read)]

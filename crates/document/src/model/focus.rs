@@ -4,7 +4,7 @@ use derive::Read;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// The part of the run that the timeline shows. It does not change the run.
 #[derive(Clone, Debug, Default, PartialEq, Read)]

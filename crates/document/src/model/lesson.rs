@@ -69,7 +69,7 @@ pub struct Task {
     /// Changes that complete the task: new values by path. `fencepost check` verifies them, and the page
     /// makes them on request.
     #[cfg_attr(feature = "schema", schemars(with = "std::collections::BTreeMap<String, serde_json::Value>"))]
-    pub solution: Map<String, crate::syntax::value::Value>,
+    pub solution: Map<String, format::syntax::value::Value>,
     /// Explanation to show when the task is complete, in one or two sentences.
     pub explanation: String,
 }

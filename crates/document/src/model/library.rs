@@ -3,7 +3,7 @@
 //! [`Library`] is released, and cannot grow: it has the presets in `presets.txt`. `PresetName` has these first, and then
 //! those of all other files. [`Preset`](crate::product::Preset) is its public form.
 
-use crate::read::{Read, Reader};
+use format::read::{Read, Reader};
 
 include!(concat!(env!("OUT_DIR"), "/library.rs"));
 

@@ -42,8 +42,8 @@ pub use self::program::*;
 pub use self::recording::*;
 pub use self::store::*;
 pub use self::worker::*;
-use crate::values::clock_time::ClockTime;
-use crate::values::duration::{Dur, SignedDur};
+use format::values::clock_time::ClockTime;
+use format::values::duration::{Dur, SignedDur};
 
 /// A scenario: a lock service, the workers that use it, the stores that the locks protect, and the
 /// faults that occur. Durations and instants are strings such as "10s", "250ms", "50us" or "1m30s".
@@ -225,7 +225,7 @@ pub struct Variant {
     pub about: String,
     /// New values by path, for example "store.billing.kind" or "fault.a-pause.for".
     #[cfg_attr(feature = "schema", schemars(with = "std::collections::BTreeMap<String, serde_json::Value>", extend("default" = {})))]
-    pub set: Map<String, crate::syntax::value::Value>,
+    pub set: Map<String, format::syntax::value::Value>,
     /// Expected results of the variant. They replace the scenario's own.
     pub expect: Vec<Expect>,
 }

@@ -5,8 +5,8 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::yes;
-use crate::values::chance::Chance;
-use crate::values::duration::{Dur, SignedDur};
+use format::values::chance::Chance;
+use format::values::duration::{Dur, SignedDur};
 
 /// Properties of the links between hosts. Messages within a host arrive at once.
 #[derive(Clone, Debug, Default, PartialEq, Read)]

@@ -4,7 +4,7 @@ use std::fmt;
 
 use kernel::Span;
 
-use crate::base::text::length;
+use format::base::text::length;
 
 /// The settings `ttl`, `loop_wait` and `retry_timeout` of Patroni.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

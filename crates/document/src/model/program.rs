@@ -5,7 +5,7 @@ use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// A step of a program: a table with one of these keys.
 #[derive(Clone, Debug, PartialEq, Read)]

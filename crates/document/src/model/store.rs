@@ -5,9 +5,9 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Lock, Names};
-use crate::base::limits::DURATION_MAX;
-use crate::values::chance::Chance;
-use crate::values::duration::Dur;
+use format::base::limits::DURATION_MAX;
+use format::values::chance::Chance;
+use format::values::duration::Dur;
 
 /// A store that a lock protects.
 #[derive(Clone, Debug, PartialEq, Read)]

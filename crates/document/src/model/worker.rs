@@ -5,7 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Library, Step, visit, written_store};
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// An application that acquires locks and works under them.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -118,7 +118,7 @@ impl Worker {
 
     /// Returns false if `store_timeout` never passes, so that the worker sends each request once.
     pub fn repeats_writes(&self) -> bool {
-        self.store_timeout() < crate::base::limits::DURATION_MAX
+        self.store_timeout() < format::base::limits::DURATION_MAX
     }
 
     /// Returns `store_timeout` or its default.

@@ -5,11 +5,11 @@ use std::sync::OnceLock;
 use kernel::Span;
 
 use super::{DEFAULTS, Preset, inherit};
-use crate::base::{Finding, Location};
 use crate::model::{Lock, PresetName, Scenario, Worker};
-use crate::read::{Reading, read_constant};
-use crate::syntax::value::{Table, Value};
-use crate::values::duration::Dur;
+use format::base::{Finding, Location};
+use format::read::{Reading, read_constant};
+use format::syntax::value::{Table, Value};
+use format::values::duration::Dur;
 
 /// Defaults of a preset on one lock service.
 pub(super) struct Defaults {

@@ -3,11 +3,11 @@
 use serde_json::{Value, json};
 
 use super::{FixedBehavior, Product, includes};
-use crate::base::text::capitalised;
 use crate::model::{
     AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
     StoreKind, requires_tokens,
 };
+use format::base::text::capitalised;
 
 /// Real runs with which the tests compare the model.
 #[derive(Debug)]

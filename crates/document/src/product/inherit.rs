@@ -1,9 +1,9 @@
 //! Resolves inherited settings of workers, and defaults that depend on other values.
 
-use crate::base::{Finding, Location, WorkerKey, hint};
 use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
 use crate::product::Preset;
 use crate::product::defaults::{self, Stated};
+use format::base::{Finding, Location, WorkerKey, hint};
 
 /// Fills in the settings that workers inherit, the default names of a journal's nodes, and the host of a store in the
 /// lock's database.

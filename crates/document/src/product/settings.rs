@@ -6,10 +6,10 @@ use kernel::Span;
 use super::includes;
 use super::remedy_kinds::Sort;
 use super::syntax::{Form, unit_of};
-use crate::base::Path;
-use crate::base::text::length;
 use crate::model::{Client, GiveUp, Lock, Wait};
-use crate::values::duration::Dur;
+use format::base::Path;
+use format::base::text::length;
+use format::values::duration::Dur;
 
 const SECOND: Span = Span::from_secs(1);
 /// Fixed part of Redlock's allowance for drift.

@@ -3,9 +3,9 @@
 use kernel::Span;
 
 use super::{NamedRemedy, Setting, SettingValue};
-use crate::base::text::length;
-use crate::base::{Path, WorkerKey};
 use crate::model::Client;
+use format::base::text::length;
+use format::base::{Path, WorkerKey};
 
 /// A place in which settings are written, such as a file or the command line.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,11 +1,9 @@
 //! Generates the JSON Schema of scenario documents.
 
-mod texts;
-
 use serde_json::{Map, Value, json};
 
-use crate::base::limits::*;
 use crate::model::{KINDS_WITHOUT_EXPIRY, Scenario};
+use format::base::limits::*;
 
 /// Returns the JSON Schema of a scenario document (draft 2020-12). It is generated from the
 /// [model](super::model) and the [limits](super::limits). A schema cannot express every rule, for
@@ -96,10 +94,10 @@ type Limits = (&'static str, &'static str, Value);
 /// Returns the limits of properties: the definition (empty for the document itself), the property,
 /// and its limits.
 fn all_limits() -> Vec<Limits> {
-    let pattern = texts::name("_.-");
+    let pattern = format::schema::name("_.-");
     let name = json!({ "pattern": pattern });
     let names = json!({ "type": "string", "pattern": pattern });
-    let ppm = texts::drift();
+    let ppm = format::schema::drift();
     let counter = json!({ "minimum": 1, "maximum": COUNTER_MAX - 1 });
     let times = json!({ "minimum": 1, "maximum": REPEAT_MAX });
     let at_most = |count: usize| json!({ "maxItems": count });
@@ -153,7 +151,7 @@ fn all_limits() -> Vec<Limits> {
         ("Worker", "name", name.clone()),
         ("Worker", "program", json!({ "minItems": 1, "maxItems": STEPS_MAX })),
         ("Sweeper", "name", name.clone()),
-        ("Acquire", "acquire", json!({ "pattern": texts::name("_.:/-") })),
+        ("Acquire", "acquire", json!({ "pattern": format::schema::name("_.:/-") })),
         ("Put", "put", json!({ "minLength": 1, "maxLength": NAME_CHARS_MAX })),
         ("Write", "effects", json!({ "maximum": EFFECTS_MAX })),
         ("Repeat", "repeat", times.clone()),

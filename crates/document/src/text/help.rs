@@ -6,9 +6,9 @@
 //! - "For `sql` and `kafka`." is the list of the kinds of store that have the key.
 
 use crate::advice::unused;
-use crate::base::{Owner, Path};
 use crate::model::{Network, Scenario, Store, Sweeper, Worker};
-use crate::read::Keys;
+use format::base::{Owner, Path};
+use format::read::Keys;
 
 /// Explanation of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]

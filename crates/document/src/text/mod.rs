@@ -5,4 +5,4 @@ mod hash;
 pub mod help;
 
 pub use self::hash::TextHash;
-pub use crate::base::text::*;
+pub use format::base::text::*;

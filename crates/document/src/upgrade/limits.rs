@@ -1,11 +1,11 @@
 //! Exempts documents of release b2d82aa from the limits that were added later.
 
-use crate::base::Segment::{Item, Key};
-use crate::base::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
-use crate::base::{Finding, Location, LockKey, Path};
 use crate::document::Document;
-use crate::syntax::parse;
-use crate::syntax::value::Value;
+use format::base::Segment::{Item, Key};
+use format::base::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
+use format::base::{Finding, Location, LockKey, Path};
+use format::syntax::parse;
+use format::syntax::value::Value;
 
 /// Keys of `lock` whose limit was [`EXACT_MAX`].
 const COUNTERS: [&str; 8] = [

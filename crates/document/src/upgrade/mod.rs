@@ -9,10 +9,10 @@ mod outdated;
 mod text;
 
 use self::names::Place;
-use crate::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
 use crate::document::Document;
-use crate::syntax::value::{Table, Value, name_of};
-use crate::values::duration::Dur;
+use format::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
+use format::syntax::value::{Table, Value, name_of};
+use format::values::duration::Dur;
 
 impl Document {
     /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are.

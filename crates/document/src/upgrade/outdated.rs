@@ -1,7 +1,7 @@
 //! Keeps saved changes working when the scenario that they apply to has grown.
 
-use crate::base::{LockKey, Path, ScenarioKey};
 use crate::document::Document;
+use format::base::{LockKey, Path, ScenarioKey};
 
 /// Settings that built-in scenarios received after their first release.
 const LATER_SETTINGS: [LockKey; 1] = [LockKey::SERVER_IDLE_TIMEOUT];

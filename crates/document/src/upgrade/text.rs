@@ -6,8 +6,8 @@ use serde_json::value::RawValue;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::syntax::source::{Source, entries, key_text, offset_in};
-use crate::syntax::value::Value;
+use format::syntax::source::{Source, entries, key_text, offset_in};
+use format::syntax::value::Value;
 
 /// Returns the text of `old` with the names of `new`. Both trees have the same order. A short form stays as it is.
 pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {
@@ -18,7 +18,7 @@ pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {
     } else if let Ok(root) = serde_json::from_str(renamer.text) {
         renamer.json(root, old, new);
     }
-    crate::syntax::patch::replaced(renamer.text, renamer.changes)
+    format::syntax::patch::replaced(renamer.text, renamer.changes)
 }
 
 struct Renamer<'t> {

@@ -145,7 +145,7 @@ fn documents_run_up_to_each_limit_and_no_further() {
 fn each_limit_is_tried_and_documented() {
     let _alone = crate::ALONE.lock();
     let (limits, page) = (limits(), include_str!("../../../../docs/models/limits.md"));
-    let source = include_str!("../../../../crates/document/src/base/limits.rs");
+    let source = include_str!("../../../../crates/format/src/base/limits.rs");
     for (name, _) in source.lines().filter_map(|line| line.strip_prefix("pub const ")?.split_once(':')) {
         // The tests of the command line try the size of files.
         let is_exempt = ["VERSION", "FILE_BYTES_MAX"].contains(&name);

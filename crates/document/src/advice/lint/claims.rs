@@ -3,8 +3,8 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::base::{Owner, Path, SweeperKey, WorkerKey};
 use crate::text::length;
+use format::base::{Owner, Path, SweeperKey, WorkerKey};
 
 impl Linter<'_> {
     pub(super) fn claims(&mut self) {

@@ -3,11 +3,11 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{Client, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, written_store};
 use crate::product::SecondAcquire;
 use crate::text::{length, rounded_length};
-use crate::values::duration::Dur;
+use format::base::{LockKey, Owner, Path, WorkerKey};
+use format::values::duration::Dur;
 
 impl Linter<'_> {
     pub(super) fn clients(&mut self) {

@@ -3,9 +3,9 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{Client, ClockKind, Lock, PostgresAdvisory};
 use crate::text::{length, rounded_length};
+use format::base::{LockKey, Owner, Path, WorkerKey};
 
 /// Time after which a lost host counts as noticed late.
 const SLOW: Span = Span::from_secs(300);

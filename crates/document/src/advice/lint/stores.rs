@@ -4,11 +4,11 @@ use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
-use crate::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
 use crate::model::{
     Client, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
 };
 use crate::text::length;
+use format::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
 
 impl<'a> Linter<'a> {
     pub(super) fn stores(&mut self) {

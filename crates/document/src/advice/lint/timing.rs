@@ -3,12 +3,12 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{
     Client, DynamodbLockClient, Fault, GiveUp, Kubernetes, Lock, Store, StoreKind, Takeover, Timestamps,
     Worker,
 };
 use crate::text::length;
+use format::base::{LockKey, Owner, Path, WorkerKey};
 
 impl Linter<'_> {
     pub(super) fn timing(&mut self) {

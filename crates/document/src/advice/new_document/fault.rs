@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use kernel::Span;
 
 use super::Incident;
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// The fault that stands for an incident.
 pub(super) struct IncidentFault {

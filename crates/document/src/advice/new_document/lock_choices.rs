@@ -5,11 +5,11 @@ use std::sync::LazyLock;
 use kernel::Span;
 
 use super::{Answer, LOCKS, LockPart, Purpose, Workload};
-use crate::base::nearest;
 use crate::check::hints::StandIn;
 use crate::model::{KINDS, Library};
 use crate::product::Preset;
-use crate::syntax::value::Table;
+use format::base::nearest;
+use format::syntax::value::Table;
 
 /// Kinds of lock that people write themselves, without renewals.
 const HAND_WRITTEN: [&str; 6] =

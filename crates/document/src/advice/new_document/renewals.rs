@@ -2,13 +2,13 @@
 
 use kernel::Span;
 
-use crate::base::{LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
 use crate::model::Client;
 use crate::product::Role;
-use crate::syntax::value::Value;
 use crate::text::length;
-use crate::values::duration::Dur;
+use format::base::{LockKey, Path, Problem, Problems, WorkerKey};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// Renewals that a client tries before it gives up early.
 const ATTEMPTS: u64 = 4;

@@ -10,12 +10,12 @@ use super::renewals::{give_up_after, stop_renewing_after_error};
 use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
-use crate::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
-use crate::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
-use crate::syntax::value::Value;
-use crate::values::duration::Dur;
+use format::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
+use format::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// The workers have the letters as names.
 const WORKERS_MAX: usize = 26;

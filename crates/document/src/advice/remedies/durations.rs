@@ -4,11 +4,11 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
 };
-use crate::values::duration::Dur;
+use format::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
+use format::values::duration::Dur;
 
 const SECOND: Span = Span::from_secs(1);
 const MINUTE: Span = Span::from_secs(60);

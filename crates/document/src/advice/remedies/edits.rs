@@ -2,12 +2,12 @@
 
 use kernel::Span;
 
-use crate::base::{LockKey, Path, StoreKey, SweeperKey, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Client, Scenario, Store, Sweeper, Worker};
-use crate::syntax::value::Value;
-use crate::values::duration::Dur;
+use format::base::{LockKey, Path, StoreKey, SweeperKey, WorkerKey};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// Durations that people write into settings, in milliseconds, seconds and minutes.
 const ROUND: [(u64, &[u16]); 3] = [

@@ -34,13 +34,13 @@ use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
-use crate::base::{LockKey, Problem, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
 use crate::product::SettingText;
 pub use crate::product::remedy_kinds::{Aim, RemedyKind, Role, Sort};
 use crate::text::{join_words, length, rounded_length};
+use format::base::{LockKey, Problem, WorkerKey};
 
 /// An entry of the catalogue, with its edits for one document.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,10 +4,10 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::base::{FaultKey, Owner, Path};
 use crate::model::{At, Crash, Fault, FaultKind, PowerOff, Terminate};
-use crate::syntax::value::Value;
-use crate::values::duration::Dur;
+use format::base::{FaultKey, Owner, Path};
+use format::syntax::value::Value;
+use format::values::duration::Dur;
 
 /// Time that the operator is taken to need, unless the takeover goal is shorter.
 const REACTION: Span = Span::from_secs(600);

@@ -5,9 +5,9 @@
 
 use super::edits::{Edits, text};
 use super::{RemedyKind, Role, Sort};
-use crate::base::{Owner, Path, WorkerKey, skip_invalid};
 use crate::model::{Client, Scenario};
 use crate::product::{SettingText, SettingValue, includes, key_text};
+use format::base::{Owner, Path, WorkerKey, skip_invalid};
 
 /// A remedy in the terms of a product.
 pub(super) struct Fitted {

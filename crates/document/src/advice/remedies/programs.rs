@@ -4,9 +4,9 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::base::WorkerKey;
 use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
-use crate::syntax::value::Value;
+use format::base::WorkerKey;
+use format::syntax::value::Value;
 
 /// Verbs of the steps that use a store under its lock.
 const ACCESSES: [&str; 4] = ["read", "claim", "write", "finish"];

@@ -4,12 +4,12 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
     Wait, Worker,
 };
-use crate::syntax::value::Value;
+use format::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
+use format::syntax::value::Value;
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
 pub fn has_no_token(scenario: &Scenario) -> bool {

@@ -2,10 +2,10 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::base::limits::DURATION_MAX;
-use crate::base::{Owner, Path, StoreKey, WorkerKey};
 use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, Worker, visit};
-use crate::syntax::value::Value;
+use format::base::limits::DURATION_MAX;
+use format::base::{Owner, Path, StoreKey, WorkerKey};
+use format::syntax::value::Value;
 
 /// A product that the name of a store suggests. It checks versions, but can have neither a fence nor a unique key.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::model::{
 use crate::product::FixedBehavior;
 use crate::text::fault_text::FaultDetails;
 use crate::text::{length, rounded_length};
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// Grace period of the real Chubby.
 const USUAL_GRACE: Dur = Dur(Span::from_secs(45));

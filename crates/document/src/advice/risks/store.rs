@@ -5,9 +5,9 @@ use kernel::Span;
 use super::{Risk, Sign};
 use crate::advice::lint::{Rule, requires_tokens};
 use crate::advice::remedies::RemedyKind as Remedy;
-use crate::base::{Key as _, StoreKey};
 use crate::model::{Equal, Store, StoreKind};
 use crate::text::{length, rounded_length};
+use format::base::{Key as _, StoreKey};
 
 /// Lifetime of a fence that outlasts any pause of a worker.
 const FENCE_TTL_MIN: Span = Span::from_secs(86_400);

@@ -5,12 +5,12 @@ use kernel::Span;
 use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
-use crate::base::{Key as _, WorkerKey};
 use crate::model::{
     Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, Lock, LostClaim, Renew,
     Scenario, Worker,
 };
 use crate::text::{length, rounded_length};
+use format::base::{Key as _, WorkerKey};
 
 /// Number of failed renewals in a row that no run reaches.
 const ENDLESS: u32 = 1_000;

@@ -3,10 +3,10 @@
 use super::products::Catalogue;
 use super::settings::Place;
 use super::{guesses, kinds, tables};
-use crate::base::{Defect, Finding, Location, Segment, nearest, plain};
 use crate::model::Scenario;
-use crate::read::completions;
-use crate::syntax::value::Value;
+use format::base::{Defect, Finding, Location, Segment, nearest, plain};
+use format::read::completions;
+use format::syntax::value::Value;
 
 /// Maximum number of findings to improve, and of nested keys to compare for each of them.
 const COMPARED_MAX: usize = 12;

@@ -1,11 +1,11 @@
 //! Shows the line to write for the forms that people guess in their first scenario.
 
 use super::settings::Place;
-use crate::base::{Defect, Location};
 use crate::model::Scenario;
-use crate::read::completions;
-use crate::syntax::value::{Table, Value};
-use crate::values::duration::Dur;
+use format::base::{Defect, Location};
+use format::read::completions;
+use format::syntax::value::{Table, Value};
+use format::values::duration::Dur;
 
 const REPLICA: &str =
     r#"for a primary with a replica, write `kind = "redis-replicated"` and leave this key out"#;

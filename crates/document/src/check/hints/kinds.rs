@@ -3,10 +3,10 @@
 
 use super::products::{Catalogue, Product};
 use super::with_note;
-use crate::base::nearest::longer_forms;
-use crate::base::{list, nearest, plain};
 use crate::model::KINDS;
 use crate::product::Preset;
+use format::base::nearest::longer_forms;
+use format::base::{list, nearest, plain};
 
 /// Returns the product that a word names. A part of the word does not count if the whole is like a `valid` one.
 fn product_unless_typo<'c>(catalogue: &'c Catalogue, word: &str, valid: &[&str]) -> Option<Product<'c>> {

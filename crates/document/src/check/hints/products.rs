@@ -1,8 +1,8 @@
 //! Reads the names that real products have for lock services and their settings, which the build collects from
 //! `products`.
 
-use crate::base::plain;
-use crate::syntax::value::{Table, Value};
+use format::base::plain;
+use format::syntax::value::{Table, Value};
 
 /// Words of a text among which a name is looked for.
 const WORDS_MAX: usize = 6;

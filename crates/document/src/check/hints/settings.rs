@@ -2,10 +2,10 @@
 
 use super::products::{Catalogue, Setting};
 use super::with_note;
-use crate::base::{Location, Owner, Path, Segment, plain};
 use crate::model::Scenario;
-use crate::read::completions;
-use crate::syntax::value::{Table, Value, name_of};
+use format::base::{Location, Owner, Path, Segment, plain};
+use format::read::completions;
+use format::syntax::value::{Table, Value, name_of};
 
 /// Units at the end of a name, longer ones first.
 const UNITS: [&str; 7] = ["milliseconds", "inminutes", "inseconds", "seconds", "millis", "inms", "ms"];

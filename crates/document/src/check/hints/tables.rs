@@ -1,6 +1,6 @@
 //! Shows a whole line for a table that is missing, incomplete or of another type.
 
-use crate::base::Defect;
+use format::base::Defect;
 
 /// The keys that lead to a table or a list of tables, and a value that works there.
 const EXAMPLES: [(&[&str], &str); 23] = [

@@ -9,7 +9,7 @@ use kernel::Span;
 use schemars::JsonSchema;
 
 use super::alone;
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// PostgreSQL advisory locks. They have no `ttl`: a lock lasts as long as its connection.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -3,9 +3,9 @@
 use super::LockSection;
 use super::kind::{Kind, MILLI, Shape, WaitSupport};
 use super::phrases::KEY;
-use crate::base::limits::NODES_MAX;
-use crate::values::duration::Dur;
 use derive::Read;
+use format::base::limits::NODES_MAX;
+use format::values::duration::Dur;
 use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;

@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::phrases::LockPhrases;
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// Methods of waiting for a held lock that a lock service supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

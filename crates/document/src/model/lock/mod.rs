@@ -48,8 +48,8 @@ pub use self::queue::*;
 pub use self::records::*;
 pub use self::sessions::*;
 use super::{Anchor, GiveUp, Library, LossAction, Worker};
-use crate::read::Keys;
-use crate::values::duration::Dur;
+use format::read::Keys;
+use format::values::duration::Dur;
 
 /// Registers the lock services. Each line names the variant, its section in a document and its
 /// [`Kind`].

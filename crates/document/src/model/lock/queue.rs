@@ -9,7 +9,7 @@ use super::claims::half_a_minute;
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::LOCK;
 use super::{LockSection, alone};
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// A queue with one message for each lock that the workers name.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -11,7 +11,7 @@ use kernel::Span;
 use schemars::JsonSchema;
 
 use super::alone;
-use crate::values::duration::Dur;
+use format::values::duration::Dur;
 
 /// A Kubernetes Lease object with client-go's leader election.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -1,0 +1,13 @@
+//! The lowest layer: paths, problems, limits, and the words and numbers of messages.
+
+pub mod limits;
+mod location;
+pub mod nearest;
+pub mod path;
+pub mod problem;
+pub mod text;
+
+pub use self::location::{Defect, Finding, Location, Segment};
+pub use self::nearest::{choice_hint, hint, key_hint, list, nearest, plain};
+pub use self::path::*;
+pub use self::problem::{Problem, Problems};
