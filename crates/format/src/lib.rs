@@ -7,7 +7,9 @@
 // `#[derive(Read)]` names this crate.
 extern crate self as format;
 
+pub mod advice;
 pub mod base;
+pub mod check;
 pub mod read;
 #[cfg(feature = "schema")]
 pub mod schema;

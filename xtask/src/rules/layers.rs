@@ -14,7 +14,7 @@ const FOLDERS: [(&str, &[&str]); 7] = [
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
     ),
-    ("crates/format/src", &["base", "syntax", "read values", "schema"]),
+    ("crates/format/src", &["base", "syntax", "read values", "advice check schema"]),
     ("crates/document/src", &["model product", "check", "document edit upgrade", "advice text schema"]),
     ("crates/explore/src", &["kit", "questions", "wording"]),
     ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),

@@ -23,6 +23,7 @@ use crate::model::Scenario;
 use crate::product::defaults::Stated;
 use format::base::limits::*;
 use format::base::{Finding, Location};
+use format::check::{too_long, too_short};
 use format::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
@@ -87,16 +88,12 @@ impl Checker<'_> {
 
     /// Checks the interval of a repeated action.
     fn interval(&mut self, location: Location, every: Option<Dur>) {
-        if let Some(every) = every.filter(|every| every.0 < INTERVAL_MIN) {
-            self.report(location, format!("{every} is too short: the minimum is {}", Dur(INTERVAL_MIN)));
-        }
+        self.findings.extend(every.and_then(too_short).map(|message| location.finding(message)));
     }
 
-    /// Checks a delay. A very long one is probably a typing error.
+    /// Checks a delay.
     fn delay(&mut self, location: Location, delay: Option<Dur>) {
-        if let Some(delay) = delay.filter(|delay| delay.0 > DELAY_MAX) {
-            self.report(location, format!("{delay} is too long: the maximum is {}", Dur(DELAY_MAX)));
-        }
+        self.findings.extend(delay.and_then(too_long).map(|message| location.finding(message)));
     }
 
     fn header(&mut self) {

@@ -25,7 +25,6 @@ pub(crate) mod defaults;
 mod evidence;
 pub(crate) mod inherit;
 mod preset;
-pub(crate) mod remedy_kinds;
 mod settings;
 mod syntax;
 
@@ -35,12 +34,12 @@ use self::defaults::{Defaults, OfLease, Target};
 pub use self::evidence::{Evidence, EvidenceLevel};
 use self::evidence::{Measured, Omission};
 pub use self::preset::Preset;
-use self::remedy_kinds::{RemedyKind, Sort};
 use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
 use crate::model::{AdvisoryScope, Client, ConsulToken, FaultKind, Library, Lock, Wait};
+use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
 mod generated {

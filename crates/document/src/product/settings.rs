@@ -4,9 +4,9 @@
 use kernel::Span;
 
 use super::includes;
-use super::remedy_kinds::Sort;
 use super::syntax::{Form, unit_of};
 use crate::model::{Client, GiveUp, Lock, Wait};
+use format::advice::Sort;
 use format::base::Path;
 use format::base::text::length;
 use format::values::duration::Dur;

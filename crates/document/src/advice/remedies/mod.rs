@@ -22,7 +22,6 @@ mod catalogue;
 mod durations;
 mod edits;
 mod operations;
-mod preconditions;
 mod product;
 mod programs;
 mod settings;
@@ -38,8 +37,8 @@ use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
 use crate::product::SettingText;
-pub use crate::product::remedy_kinds::{Aim, RemedyKind, Role, Sort};
 use crate::text::{join_words, length, rounded_length};
+pub use format::advice::{Aim, RemedyKind, Role, Sort};
 use format::base::{LockKey, Problem, WorkerKey};
 
 /// An entry of the catalogue, with its edits for one document.

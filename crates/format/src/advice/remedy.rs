@@ -1,4 +1,4 @@
-//! The table of all kinds of remedy. Products name them, and `advice` has their edits.
+//! The table of all kinds of remedy. Kinds and products name them, and `document` has their edits.
 
 /// Effort that a remedy takes, in ascending order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -39,7 +39,6 @@ pub enum Role {
 
 /// Result that a remedy is meant to have. Against any other failure, it could help only by moving events past the fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Aim {
     /// Any of the others.
     Any,
@@ -62,8 +61,7 @@ macro_rules! catalogue {
     ($($Kind:ident $role:ident $aim:ident $topic:literal, $phrase:literal, $action:literal;)*) => {
         /// An entry of the catalogue. Those for a specific cause come before the general ones.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-        #[non_exhaustive]
-        pub enum RemedyKind {
+                pub enum RemedyKind {
             $(#[doc = $phrase] $Kind,)*
         }
 
@@ -83,11 +81,11 @@ macro_rules! catalogue {
                 match self { $(Self::$Kind => $topic),* }
             }
 
-            pub(crate) const fn phrase(self) -> &'static str {
+            pub const fn phrase(self) -> &'static str {
                 match self { $(Self::$Kind => $phrase),* }
             }
 
-            pub(crate) const fn action(self) -> &'static str {
+            pub const fn action(self) -> &'static str {
                 match self { $(Self::$Kind => $action),* }
             }
         }
