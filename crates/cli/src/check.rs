@@ -81,7 +81,8 @@ impl CheckedCase {
         let assessment = has_own.then(|| scenario::Trial::new(&case.scenario).judge().assessment);
         let open =
             assessment.filter(|assessment| !assessment.is_unsafe).and_then(|assessment| assessment.unsettled);
-        let open = open.map(|why| format!("the run ends before it has settled: {}", why.text()));
+        let open = open
+            .map(|why| format!("the run ends before it has settled: {}", scenario::unsettled_reason(why)));
         case.unused.iter().map(Problem::to_string).chain(sampled).chain(open).collect()
     }
 

@@ -4,8 +4,8 @@
 //! numbers and in words, and the events as sentences. All of them come from the trace alone, never
 //! from the state of a process.
 //!
-//! The private modules are layers, each of which uses only the earlier ones: `world`, `judge`, `explain`, `words`,
-//! `present` and `stories`. The public modules are re-exported from them.
+//! The crate `judge` judges a run, and `explain` finds its causes and has its sentences. The private module `present`
+//! joins their results, and `stories` builds on that. The public modules are re-exported from all four.
 //!
 //! ```
 //! use document::Document;
@@ -23,19 +23,21 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod explain;
-mod judge;
 mod present;
 mod stories;
-mod words;
-mod world;
 
 pub use explain::outlook::{Outlook, SearchResult};
+pub use explain::words::events::{Event, Headline, Tone};
+pub use explain::words::failover::failover_sentence;
+pub use explain::words::reasons::{postpone_reason, stop_reason, unsettled_reason};
+pub use explain::words::{events, terms};
 pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};
 pub use judge::facts::Facts;
 pub use judge::trial::{Judged, StepsReached, Trial};
 pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
+pub use judge::world::topology::{Group, Member, PlannedFault, Topology};
+pub use judge::world::{recording, topology};
 pub use judge::{cancel, facts, logs, verdict};
 pub use present::band::{Band, BandPart};
 pub use present::banner::{Banner, Move};
@@ -50,8 +52,3 @@ pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};
 pub use stories::{FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
-pub use words::events::{Event, Headline, Tone};
-pub use words::reasons::postpone_reason;
-pub use words::{events, terms};
-pub use world::topology::{Group, Member, PlannedFault, Topology};
-pub use world::{recording, topology};

@@ -7,8 +7,10 @@ use anyhow::Result;
 
 use super::{Violation, sources};
 
-const CRATES: [&str; 9] =
-    ["kernel", "format", "raft", "locks", "stores", "actors", "document", "scenario", "timeline"];
+const CRATES: [&str; 11] = [
+    "kernel", "format", "raft", "locks", "stores", "actors", "document", "judge", "explain", "scenario",
+    "timeline",
+];
 const BANNED: [&str; 4] = ["HashMap", "HashSet", "Instant::now", "SystemTime"];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {

@@ -16,7 +16,7 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 20] = [
+const LAYERS: [Layer; 22] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
     Layer { name: "locks", dir: "crates/locks", below: &["kernel", "format", "raft"] },
@@ -30,9 +30,19 @@ const LAYERS: [Layer; 20] = [
         below: &["derive", "kernel", "format", "locks", "stores"],
     },
     Layer {
+        name: "judge",
+        dir: "crates/judge",
+        below: &["kernel", "raft", "locks", "stores", "actors", "document"],
+    },
+    Layer {
+        name: "explain",
+        dir: "crates/explain",
+        below: &["kernel", "locks", "stores", "actors", "document", "judge"],
+    },
+    Layer {
         name: "scenario",
         dir: "crates/scenario",
-        below: &["kernel", "raft", "locks", "stores", "actors", "document"],
+        below: &["kernel", "raft", "locks", "stores", "actors", "document", "judge", "explain"],
     },
     Layer { name: "explore", dir: "crates/explore", below: &["kernel", "document", "scenario"] },
     Layer { name: "timeline", dir: "crates/timeline", below: &["kernel", "actors", "document", "scenario"] },

@@ -8,7 +8,7 @@ use super::Violation;
 use super::sources::{self, Source};
 
 /// Folders, each with its layers from the lowest to the highest. Spaces separate the modules of one layer.
-const FOLDERS: [(&str, &[&str]); 7] = [
+const FOLDERS: [(&str, &[&str]); 9] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
@@ -17,7 +17,16 @@ const FOLDERS: [(&str, &[&str]); 7] = [
     ("crates/format/src", &["base", "syntax", "read values", "advice check schema"]),
     ("crates/document/src", &["model product", "check", "document edit upgrade", "advice text schema"]),
     ("crates/explore/src", &["kit", "questions", "wording"]),
-    ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
+    ("crates/judge/src", &["world", "assessment cancel facts logs peers reruns trial verdict"]),
+    (
+        "crates/explain/src",
+        &[
+            "account candidates circumstance clock_use clocks comparison course deciding_clock explainer framing \
+             leaders outage outcome outlook overlaps quotation readings reduce roles steps trials wait",
+            "words",
+        ],
+    ),
+    ("crates/scenario/src", &["present", "stories"]),
     (
         "crates/timeline/src",
         &["model", "placement", "lanes", "build", "pointer", "paint", "schedule", "now", "svg"],

@@ -6,8 +6,10 @@ use anyhow::Result;
 
 use super::{Violation, sources};
 
-const FOLDERS: [&str; 7] = [
+const FOLDERS: [&str; 9] = [
     "crates/document/src/advice",
+    "crates/judge/src",
+    "crates/explain/src",
     "crates/scenario/src",
     "crates/explore/src",
     "crates/timeline/src",

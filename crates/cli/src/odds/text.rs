@@ -91,7 +91,10 @@ fn one(
         out.push_str(&sentence(start, has, strip));
     }
     if let Some(why) = strip.unsettled() {
-        out.push_str(&paragraph(&format!("Runs with an unknown outcome did not settle: {}.", why.text())));
+        out.push_str(&paragraph(&format!(
+            "Runs with an unknown outcome did not settle: {}.",
+            scenario::unsettled_reason(why)
+        )));
     }
     if strip.lacks_store() {
         out.push_str(&paragraph("The workers have no common store, so data is not judged."));

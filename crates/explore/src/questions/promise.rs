@@ -57,7 +57,10 @@ fn check(verdict: &Verdict, assessment: Assessment, expected: &Expect) -> Vec<Ch
         .collect();
     let is_decided = assessment.data == Data::Damaged && expected.verdict.is_none();
     if let Some(why) = assessment.unsettled.filter(|_| !is_decided && all.iter().all(|part| part.ok)) {
-        all.push(Checked { got: format!("an unknown outcome ({})", why.text()), ..Checked::default() });
+        all.push(Checked {
+            got: format!("an unknown outcome ({})", scenario::unsettled_reason(why)),
+            ..Checked::default()
+        });
     }
     all
 }

@@ -44,7 +44,7 @@ pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
 
 /// Keeps the sentences of the caller's own headline, which can come from [`examined`].
 fn appended(run: &Run, headline: Headline, search: SearchResult) -> Headline {
-    let (tone, text) = Outlook::new(None, Some(search)).tone_and_text(run, headline.tone);
+    let (tone, text) = run.tone_and_outlook(&Outlook::new(None, Some(search)), headline.tone);
     Headline { tone, outlook: joined(&headline.outlook, &text), ..headline }
 }
 

@@ -161,7 +161,7 @@ impl SearchResult {
             notes.push("The search ended early: fewer or shorter faults may be enough.".to_owned());
         }
         for (why, number) in &self.unjudged {
-            notes.push(format!("{} did not settle: {}.", runs(*number), why.text()));
+            notes.push(format!("{} did not settle: {}.", runs(*number), scenario::unsettled_reason(*why)));
         }
         for Disruption { availability, runs: number, first } in &self.disruptions {
             let what = match availability {

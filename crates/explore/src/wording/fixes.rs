@@ -89,7 +89,7 @@ impl Fixes {
                 out.push(format!("As written, {}.", self.clause(failure, &run)))
             }
             Some((_, None, Some(why))) => {
-                out.push(format!("The outcome as written is unknown: {}.", why.text()))
+                out.push(format!("The outcome as written is unknown: {}.", scenario::unsettled_reason(why)))
             }
             Some((_, None, None)) if self.at_duration.is_some() => out.push(
                 "The work has stalled at the end of the run, and recovers without a change in a longer one."

@@ -60,7 +60,7 @@ impl LongestSafe {
                 )
             }
             (None, None, Some(why)) => {
-                write!(f, "No length of {faults} is known to be safe: {}.", why.text())
+                write!(f, "No length of {faults} is known to be safe: {}.", scenario::unsettled_reason(why))
             }
             (None, None, None) => write!(f, "No length of {faults} was examined completely."),
         }

@@ -135,8 +135,9 @@ impl Attempt {
         match &self.search {
             Some(search) if self.outcome == AttemptOutcome::Repaired => {
                 let unjudged = search.result.unjudged.iter();
-                let unjudged = unjudged
-                    .map(|(why, number)| format!("{} did not settle: {}.", runs(*number), why.text()));
+                let unjudged = unjudged.map(|(why, number)| {
+                    format!("{} did not settle: {}.", runs(*number), scenario::unsettled_reason(*why))
+                });
                 let long = format!("A holder was paused for up to {}.", rounded_length(self.longest_pause));
                 search.result.limits().into_iter().chain(unjudged).chain([long]).collect()
             }

@@ -69,7 +69,7 @@ fn intervals(strip: &Strip) -> Value {
             "assessment": interval.assessment.map(|assessment| {
                 json!({ "data": assessment.data.name(), "availability": assessment.availability.name() })
             }),
-            "unsettled": interval.unsettled().map(scenario::Unsettled::text),
+            "unsettled": interval.unsettled().map(scenario::unsettled_reason),
         })
     };
     strip.intervals().iter().map(interval).collect()

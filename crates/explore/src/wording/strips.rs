@@ -57,7 +57,8 @@ impl Strip {
             }
         };
         if let Some(why) = self.unsettled().filter(|_| unknown > 0.0) {
-            out += &format!(" The outcome is unknown{}: {}.", range(unknown), why.text());
+            out +=
+                &format!(" The outcome is unknown{}: {}.", range(unknown), scenario::unsettled_reason(why));
         }
         let of = |availability| {
             share(&|interval| interval.tone() == Some(Tone::Fault) && interval.has(availability))

@@ -1,9 +1,8 @@
 //! The colours of a scenario's banner over a range of values, such as the starts of a fault. `explore` computes them, and
 //! `timeline` draws them.
 
+use judge::assessment::Colour;
 use kernel::{STEP_MICROS, Span};
-
-use crate::judge::assessment::Colour;
 
 /// Consecutive values that were tried and had the same result. Those between them were not all tried.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! The banner of a run: a headline, one sentence of cause, and a colour.
 
+use judge::assessment::Colour;
+
 use super::focus::{FaultRole, Focus};
 use super::run::Run;
-use crate::judge::assessment::Colour;
 
 /// The result of one run. Its headline and its colour are final as soon as the run is simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

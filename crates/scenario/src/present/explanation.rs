@@ -1,25 +1,25 @@
 //! Makes the views of a run's account: its headline and its focus. The banner shows a part of the focus.
 
 use actors::types::SimTypes;
+use explain::account::Account;
+use explain::candidates::Candidate;
+use explain::comparison::{Comparison, RunResult};
+use explain::explainer::{Attribution, Explainer};
+use explain::readings::Reading;
+use explain::steps::{Event, Step, listed};
+use explain::words::answer;
+use explain::words::events::Headline;
+use explain::words::explanation::Narrator;
+use explain::words::verdict::{Summary, assumed_text, risk};
+use judge::assessment::{Assessor, Rating};
+use judge::facts::Clocks;
+use judge::logs::LazyLogs;
+use judge::trial::Judged;
+use judge::verdict::verdict_number::VerdictNumber;
 use kernel::{RecordId, SimTime, Span, Trace};
 
 use super::focus::{FaultEffect, Focus, FocusStep, WaitPart};
 use super::run::Run;
-use crate::explain::account::Account;
-use crate::explain::candidates::Candidate;
-use crate::explain::comparison::{Comparison, RunResult};
-use crate::explain::readings::Reading;
-use crate::explain::steps::{Event, Step, listed};
-use crate::explain::{Attribution, Explainer};
-use crate::judge::assessment::{Assessor, Rating};
-use crate::judge::facts::Clocks;
-use crate::judge::logs::LazyLogs;
-use crate::judge::trial::Judged;
-use crate::judge::verdict::verdict_number::VerdictNumber;
-use crate::words::answer;
-use crate::words::events::Headline;
-use crate::words::explanation::Narrator;
-use crate::words::verdict::{Summary, assumed_text, risk};
 
 /// Returns the text that [`Run::explain`] gives to [`Headline::because`]. It names the faults and settings without which
 /// the first sentence of the headline would be false.

@@ -1,12 +1,10 @@
 //! The colour and the headline of a banner, at the cost of a [`Trial`].
 
+use explain::words::verdict::{Summary, label};
+use judge::assessment::{Colour, Rating};
+use judge::facts::FaultTarget;
+use judge::trial::Trial;
 use kernel::SimTime;
-
-use crate::judge::assessment::{Assessment, Colour, Rating, Unsettled};
-use crate::judge::facts::FaultTarget;
-use crate::judge::trial::Trial;
-use crate::judge::verdict::Verdict;
-use crate::words::verdict::{Summary, label};
 
 /// The result that the [`Banner`](crate::Banner) of a scenario would show.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,30 +26,17 @@ pub struct Preview {
     pub missed_faults: Vec<String>,
 }
 
-impl Assessment {
-    /// See [`Preview::ends_early`].
-    pub fn ends_early(&self) -> bool {
-        !self.is_unsafe && self.unsettled.is_some_and(|why| !why.is_lasting())
-    }
-
-    /// See [`Preview::is_complete`].
-    pub fn is_complete(&self, verdict: &Verdict) -> bool {
-        let can_repeat_more = verdict.duplicates > 0 && self.unsettled == Some(Unsettled::StaleHolder);
-        !self.ends_early() && !can_repeat_more
-    }
-}
-
-impl Trial {
-    /// Runs to the scenario's duration. Returns `None` if the budget is spent before.
-    pub fn preview(&mut self) -> Option<Preview> {
-        self.run_until(SimTime::NEVER);
-        let run = self.result()?;
+impl Preview {
+    /// Runs a trial to the scenario's duration. Returns `None` if the budget is spent before.
+    pub fn of(trial: &mut Trial) -> Option<Self> {
+        trial.run_until(SimTime::NEVER);
+        let run = trial.result()?;
         let assessor = run.assessor();
         let assessment = assessor.assessment();
         let findings = assessor.findings(assessment);
         let rating = Rating::of(&assessor, assessment, &findings);
         let missed = run.facts.blocks.iter().filter(|block| block.target == FaultTarget::NotFound);
-        Some(Preview {
+        Some(Self {
             colour: rating.colour(),
             headline: Summary::with(&assessor, assessment, &findings, rating).headline().to_owned(),
             label: label(&assessor, rating, findings.first()),

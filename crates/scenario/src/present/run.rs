@@ -1,26 +1,26 @@
 //! Runs a scenario: simulates its world, records the trace and derives facts, verdict and events.
 
-use kernel::{Mono, ProcessId, SimTime, Span, Trace, Wall, World};
-use sha2::{Digest, Sha256};
-
-use crate::judge::assessment::{Assessment, Assessor, Data};
-use crate::judge::facts::{Facts, facts_of};
-use crate::judge::logs::{LazyLogs, ServerLogs};
-use crate::judge::trial::{self, step};
-use crate::judge::verdict::{Activity, Verdict, orphans};
-use crate::present::explanation::{Basis, Explanation};
-use crate::present::focus::Focus;
-use crate::present::listing::{self, Assumption, Program};
-use crate::present::view::{ProcessView, process_view};
-use crate::words::events::{self, Event, Headline};
-use crate::words::terms::Terms;
-use crate::words::verdict::headline;
-use crate::world::recording::Reader;
-use crate::world::topology::{Topology, plan, usual_delay};
 use actors::Actor;
 use actors::types::SimTypes;
 use document::Document;
 use document::model::{Recording, Scenario};
+use explain::words::events::{self, Event, Headline};
+use explain::words::terms::Terms;
+use explain::words::verdict::headline;
+use judge::assessment::{Assessment, Assessor, Data};
+use judge::facts::{Facts, facts_of};
+use judge::logs::{LazyLogs, ServerLogs};
+use judge::trial::{self, step};
+use judge::verdict::{Activity, Verdict, orphans};
+use judge::world::recording::Reader;
+use judge::world::topology::{Topology, plan, usual_delay};
+use kernel::{Mono, ProcessId, SimTime, Span, Trace, Wall, World};
+use sha2::{Digest, Sha256};
+
+use crate::present::explanation::{Basis, Explanation};
+use crate::present::focus::Focus;
+use crate::present::listing::{self, Assumption, Program};
+use crate::present::view::{ProcessView, process_view};
 
 /// Result of a simulation.
 #[derive(Clone, Debug)]
@@ -185,8 +185,8 @@ impl Run {
 
     /// Returns the result of [`Trial::settle`](crate::Trial::settle) for the scenario. Simulates nothing if
     /// [`Run::explain`] has needed it.
-    pub fn settled(&self) -> crate::judge::trial::Judged {
-        self.basis.settled.unwrap_or_else(|| crate::judge::trial::Trial::new(&self.scenario).settle())
+    pub fn settled(&self) -> judge::trial::Judged {
+        self.basis.settled.unwrap_or_else(|| judge::trial::Trial::new(&self.scenario).settle())
     }
 
     /// Adds the listings and the tested assumptions for reports. They need the run's document, because only that tells

@@ -1,17 +1,17 @@
 //! Checks the lesson of a document against a run: the steps' stopping points and the expectations
 //! behind the answers.
 
+use actors::types::SimTypes;
 use document::anchor::{self, EventPattern};
 use document::model::{At, LessonStep, Task};
 use document::text::length;
 use document::{Document, Problem, Problems};
+use judge::world::topology::Group;
 use kernel::{EventName, MachineTypes as _, ProcessId, RecordKind, SimTime};
 
 use crate::present::focus::{Focus, active_processes};
 use crate::present::run::{Run, simulate};
 use crate::stories::check::expect::{Outcome, check_one};
-use crate::world::topology::Group;
-use actors::types::SimTypes;
 
 /// Returns the instant at which a step stops. Returns `None` if the simulation ends earlier or the
 /// awaited event does not occur.

@@ -2,10 +2,10 @@
 
 use document::model::Scenario;
 use document::{Change, Document, FaultKey, LockKey, Owner, Path, ScenarioKey};
+use judge::trial::Trial;
+use judge::verdict::Verdict;
 
 use super::check::expect::check_one;
-use crate::judge::trial::Trial;
-use crate::judge::verdict::Verdict;
 use crate::present::run::Run;
 
 /// The lists that every variant replaces. They do not affect the run.

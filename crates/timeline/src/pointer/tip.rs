@@ -154,9 +154,9 @@ fn incident(scene: &Scene<'_>, what: &IncidentKind) -> String {
         IncidentKind::RenewalFailed { server, why } => {
             format!("cannot renew via {}: {why}", name(scene, *server))
         }
-        IncidentKind::ShutsDown { why } => format!("shuts down: {why}"),
+        IncidentKind::ShutsDown { why } => format!("shuts down: {}", scenario::stop_reason(*why)),
         skip if skip.is_skip() => "skips its run: the lock is taken".to_string(),
-        IncidentKind::Stopped { why } => format!("stops: {why}"),
+        IncidentKind::Stopped { why } => format!("stops: {}", scenario::stop_reason(*why)),
         IncidentKind::Starts { .. } => "starts on schedule".to_string(),
         IncidentKind::GivesUp { .. } => {
             "gives up, and works on while it tries to release the lock".to_string()
@@ -202,7 +202,7 @@ fn incident(scene: &Scene<'_>, what: &IncidentKind) -> String {
             format!("does not re-queue the job: {}", scenario::postpone_reason(*why))
         }
         IncidentKind::Restored => "restarts from a backup".to_string(),
-        IncidentKind::Restarts { why } => format!("restarts its program: {why}"),
+        IncidentKind::Restarts { why } => format!("restarts its program: {}", scenario::stop_reason(*why)),
         IncidentKind::Restarted => "restarts".to_string(),
         IncidentKind::Woke => "resumes".to_string(),
     }

@@ -144,7 +144,7 @@ fn banner_strip_and_report_agree() {
         };
         assert_eq!(run.focus.tone, tone, "{name}");
         // A preview and an explained run each compute the headline again.
-        let preview = Trial::new(&run.scenario).preview().unwrap();
+        let preview = scenario::Preview::of(&mut Trial::new(&run.scenario)).unwrap();
         let report = scenario::report::json(&run.explained(), &[], false);
         let reported = &report["focus"]["summary"];
         if (preview.colour, &preview.headline) != (banner.colour, &banner.headline)

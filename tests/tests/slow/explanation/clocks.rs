@@ -3,7 +3,7 @@
 use kernel::{SimTime, Span};
 use scenario::facts::DeadlineBy;
 use scenario::focus::{LeaseEvent, MarkSubject};
-use scenario::why::{ClockOwner, DecidingClock};
+use scenario::why::{ClockOwner, deciding_clock};
 use scenario::{Run, simulate};
 
 use super::drops::{Dropped, server_skews};
@@ -28,7 +28,7 @@ fn check(law: fn(&Run, &Run) -> Vec<String>) {
 #[test]
 fn a_clock_that_decides_nothing_moves_no_expiry() {
     check(|run, plain| {
-        let is_moved = DecidingClock::of(run).owner == ClockOwner::Waiter && expiries(run) != expiries(plain);
+        let is_moved = deciding_clock(run).owner == ClockOwner::Waiter && expiries(run) != expiries(plain);
         Vec::from_iter(is_moved.then(|| format!("{:?} instead of {:?}", expiries(run), expiries(plain))))
     });
 }

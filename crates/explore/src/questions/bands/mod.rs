@@ -122,7 +122,7 @@ impl Row {
         let (document, known) = self.document_at(value, shows)?;
         let preview = match known {
             Some(preview) => Some(preview),
-            None => Trial::new(&document.scenario().ok()?).preview(),
+            None => Preview::of(&mut Trial::new(&document.scenario().ok()?)),
         };
         let Some(preview) = preview else {
             // An empty place would say that nothing changes.

@@ -3,7 +3,7 @@
 use document::model::{Client, Lock, Reads};
 use document::{Document, Problem};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
-use scenario::why::{ClockOwner, DecidingClock, stops_by_wall};
+use scenario::why::{ClockOwner, DecidingClock, deciding_clock, deciding_process, stops_by_wall};
 use scenario::{Group, Run};
 
 use super::{CommonFault, sizes};
@@ -195,7 +195,7 @@ fn length_of_skew(form: Form, takeover: Span) -> Span {
 /// Returns the skews for a site, first the one that is most likely to hurt. A clock that ends the leases of others goes
 /// ahead: by a jump of one lease if the wall clock decides something, and otherwise by a drift. A holder's clock falls behind.
 fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
-    let (clock, target) = (DecidingClock::of(run), site.process);
+    let (clock, target) = (deciding_clock(run), site.process);
     let lease = sizes::rounded_up(sizes::lease(&run.scenario)).display_micros();
     let is_wall = |process| match group(run, process) {
         Group::LockService => clock.is_wall && clock.owner == ClockOwner::Server,
@@ -203,7 +203,7 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
         Group::Stores => true,
         Group::Sweepers | Group::Others => false,
     };
-    let deciding = clock.process(run, target, SimTime::ZERO + site.at);
+    let deciding = deciding_process(run, target, SimTime::ZERO + site.at);
     let ahead = if site.is_fixed { target } else { deciding.unwrap_or(target) };
     let host = run.topology.host_of(ahead);
     let mut skews = Vec::new();

@@ -66,14 +66,14 @@ impl Continued {
         let least = Self::past_faults(scenario);
         let mut trial = Trial::with_budget(scenario, STEPS_MAX);
         trial.lengthen(least.duration);
-        let mut best = Self { preview: trial.preview(), ..least };
+        let mut best = Self { preview: Preview::of(&mut trial), ..least };
         let awaits_work = has_room_for_work(scenario);
         let is_over = |run: &Preview| run.is_complete && !(awaits_work && run.ends_during_work);
         for percent in LONGER_PERCENT {
             let Some(known) = best.preview.as_ref().filter(|known| !is_over(known)) else { break };
             let duration = sizes::rounded_up(least.duration.scaled(percent, 100)).min(HORIZON_MAX);
             trial.lengthen(duration);
-            let Some(longer) = trial.preview() else { break };
+            let Some(longer) = Preview::of(&mut trial) else { break };
             let is_first_result =
                 (known.ends_early && !longer.ends_early) || (!known.is_complete && longer.is_complete);
             if is_first_result || is_over(&longer) {

@@ -5,7 +5,7 @@ use document::text::{drift, instant, offset, possessive};
 use document::{Document, Dur, FaultKey, Owner, Path, WorkerKey, skip_invalid};
 use kernel::{FaultId, ProcessId, SimTime, Span};
 use scenario::facts::FaultTarget;
-use scenario::why::{DecidingClock, skew_reason, stops_by_wall};
+use scenario::why::{deciding_process, skew_reason, stops_by_wall};
 use scenario::{Member, Run, simulate};
 
 use super::candidate::{Candidate, Site, at_sites};
@@ -167,7 +167,7 @@ impl<'a> OfferSearch<'a> {
     fn is_on_deciding_clock(&self) -> bool {
         let run = &self.skew.without;
         let holder = Site::of_holder(run, self.start()).map_or(ProcessId::NONE, |holder| holder.process);
-        let deciding = DecidingClock::of(run).process(run, holder, self.from);
+        let deciding = deciding_process(run, holder, self.from);
         deciding.is_some_and(|process| run.topology.host_of(process) == self.member.host)
     }
 

@@ -227,7 +227,7 @@ impl HarmfulTimeSearch {
     pub fn result(&self) -> HarmfulTime {
         let occurs = |has: fn(&Interval) -> bool| self.times(has).iter().any(|(_, time)| *time > Span::ZERO);
         let unknown = if let Some(why) = self.searches().find_map(|search| search.strip().unsettled()) {
-            Some(why.text())
+            Some(scenario::unsettled_reason(why))
         } else if self.lengths.is_empty() || occurs(Interval::is_unexamined) {
             Some("the search ended before it had examined them".to_owned())
         } else {

@@ -1,12 +1,11 @@
 //! The part that each fault plays in a run.
 
+use explain::account::Account;
+use explain::roles::FaultRole;
+use explain::words::answer;
+use judge::facts::FaultTarget;
+use judge::world::topology::Topology;
 use kernel::{FaultId, ProcessId, SimTime};
-
-use crate::explain::account::Account;
-use crate::explain::roles::FaultRole;
-use crate::judge::facts::FaultTarget;
-use crate::words::answer;
-use crate::world::topology::Topology;
 
 /// Result of comparing a run with the same run without one fault.
 #[derive(Clone, Debug, PartialEq)]

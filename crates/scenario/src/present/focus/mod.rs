@@ -8,6 +8,13 @@ mod range;
 mod wait;
 
 use document::model::{self, Scenario};
+pub use explain::roles::FaultRole;
+pub use explain::steps::StepSubject;
+use explain::steps::{self, LogEvent};
+use explain::words::events::{Headline, Tone};
+use judge::facts::{Write, WriteKind};
+use judge::verdict::Activity;
+use judge::world::topology::{Group, Topology};
 use kernel::{ProcessId, RecordId, SimTime};
 
 pub use self::faults::{FaultDifference, FaultEffect};
@@ -15,14 +22,7 @@ pub(crate) use self::marks::add_marks;
 pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;
 pub use self::wait::WaitPart;
-pub use crate::explain::roles::FaultRole;
-pub use crate::explain::steps::StepSubject;
-use crate::explain::steps::{self, LogEvent};
-use crate::judge::facts::{Write, WriteKind};
-use crate::judge::verdict::Activity;
 use crate::present::system::Message;
-use crate::words::events::{Headline, Tone};
-use crate::world::topology::{Group, Topology};
 
 /// The point of a run.
 #[derive(Clone, Debug, Default, PartialEq)]

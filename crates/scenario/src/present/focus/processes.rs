@@ -1,9 +1,8 @@
 //! Finds the processes that take part in a range of time.
 
+use judge::facts::{Facts, IncidentKind, SweepKind, hit_by};
+use judge::world::topology::{Group, Member, Topology};
 use kernel::{ProcessId, SimTime};
-
-use crate::judge::facts::{Facts, IncidentKind, SweepKind, hit_by};
-use crate::world::topology::{Group, Member, Topology};
 
 const FEW_STORES: usize = 2;
 

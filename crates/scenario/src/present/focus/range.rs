@@ -1,9 +1,9 @@
 //! Chooses the time range that shows the steps.
 
+use judge::facts::{Facts, Loss};
 use kernel::{SimTime, Span};
 
 use super::{Focus, StepSubject};
-use crate::judge::facts::{Facts, Loss};
 
 /// Steps within this time give no scale for the range.
 const MOMENT: Span = Span::from_secs(1);

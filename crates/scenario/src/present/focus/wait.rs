@@ -1,12 +1,12 @@
 //! The parts of the wait that a summary is about.
 
 use document::text::rounded_length;
+use explain::account::Account;
+use explain::wait::{MOMENT, Part, totals};
+use explain::words::wait::WaitWords;
 use kernel::{SimTime, Span};
 
 use super::Focus;
-use crate::explain::account::Account;
-use crate::explain::wait::{MOMENT, Part, totals};
-use crate::words::wait::WaitWords;
 
 /// The rounded lengths of a list hide anything shorter.
 const ROUNDING: Span = Span::from_millis(5);

@@ -5,15 +5,15 @@ use document::limits::HORIZON_MAX;
 use document::model::{FailureMode, Fault, Scenario, Step, Store};
 use document::text::{instant, join_words, rounded_length};
 use document::{Document, Dur, FaultKey, Path, ValueChange, WorkerKey};
+use explain::words::verdict::{Summary, setback};
+use judge::facts::hit_by;
+use judge::reruns::Reruns;
+use judge::world::topology::Group;
 use kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
 use super::lines::store;
 use super::{Behaviour, Program, Source, programs};
-use crate::judge::facts::hit_by;
-use crate::judge::reruns::Reruns;
-use crate::words::verdict::{Summary, setback};
-use crate::world::topology::Group;
 
 /// Something without which a run would be unsafe, or would not survive the failure of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]

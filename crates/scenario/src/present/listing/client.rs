@@ -7,11 +7,11 @@ use document::model::{
 };
 use document::product::{FixedBehavior, Question};
 use document::{Document, Dur};
+use explain::words::phrases::quantity;
 use kernel::Span;
 
 use super::behaviour::{Behaviour, Choice, Source, is_of_lock};
 use super::lines::{Line, duration, store};
-use crate::words::phrases::quantity;
 
 /// Index of the choice in which a switch is off.
 const OFF: usize = 1;

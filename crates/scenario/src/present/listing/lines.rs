@@ -2,9 +2,8 @@
 
 use document::model::{FailureAction, Items, Lock, Scenario, Step, Store, StoreKind, Worker, Write};
 use document::text::{count, length, rounded_length};
+use explain::words::phrases::quantity;
 use kernel::Span;
-
-use crate::words::phrases::quantity;
 
 /// A line of a listing.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,13 +3,13 @@
 use actors::types::Note;
 use actors::{Actor, WorkerNote};
 use document::model::Step;
+use judge::facts::{Write, WriteKind};
+use judge::world::topology::plan;
 use kernel::{FaultId, Health, ProcessId, RecordKind, SimTime, Span, Trace, World};
 
 use super::Program;
-use crate::judge::facts::{Write, WriteKind};
 use crate::present::focus::StepSubject;
 use crate::present::run::Run;
-use crate::world::topology::plan;
 
 /// Number of inputs after which [`Program::visits`] stops, so that it stays quick.
 const INPUTS_MAX: u64 = 200_000;

@@ -1,9 +1,9 @@
 //! Finds the differences between two runs.
 
+use explain::words::events::Event;
 use kernel::SimTime;
 
 use crate::present::run::Run;
-use crate::words::events::Event;
 
 /// Events that occur in only one of two runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

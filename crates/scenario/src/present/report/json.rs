@@ -1,10 +1,10 @@
 //! Reports a run as one JSON object. Other programs read it: the names and the order of its fields
 //! are stable, and `npm/core.d.ts` declares their types.
 
+use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
 use serde_json::{Map, Value, json};
 
 use super::writes;
-use crate::judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
 use crate::present::focus::{FaultEffect, Focus, FocusStep, WaitPart};
 use crate::present::listing::{Assumption, Behaviour, Program};
 use crate::present::run::Run;
@@ -147,7 +147,7 @@ fn load(run: &Run) -> Value {
 }
 
 fn grants(run: &Run) -> Value {
-    let grant = |lease: &crate::judge::facts::Lease| {
+    let grant = |lease: &judge::facts::Lease| {
         let beliefs = lease.beliefs.iter().filter_map(|belief| run.facts.beliefs.get(*belief));
         let stops = beliefs.flat_map(|belief| belief.stops.iter().map(|stop| stop.at.as_micros()));
         json!({
@@ -162,7 +162,7 @@ fn grants(run: &Run) -> Value {
     run.facts.leases.iter().map(grant).collect()
 }
 
-fn write(run: &Run, write: &crate::judge::facts::Write) -> Value {
+fn write(run: &Run, write: &judge::facts::Write) -> Value {
     json!({
         "at_us": write.at.as_micros(),
         "store": run.name(write.store),
@@ -175,7 +175,7 @@ fn write(run: &Run, write: &crate::judge::facts::Write) -> Value {
 }
 
 fn events(run: &Run) -> Value {
-    let event = |event: &crate::words::events::Event| {
+    let event = |event: &explain::words::events::Event| {
         json!({
             "n": event.n,
             "at_us": event.at.as_micros(),

@@ -1,10 +1,10 @@
 //! Measures the load that workers put on the lock service.
 
+use document::text::{count, seconds};
+use judge::facts::{Belief, IncidentKind};
 use kernel::{Map, SimTime};
 
-use crate::judge::facts::{Belief, IncidentKind};
 use crate::present::run::Run;
-use document::text::{count, seconds};
 
 /// Load on the lock service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
+use document::text::{count, length};
+use judge::verdict::verdict_number::numbers;
+
 use super::column;
-use crate::judge::verdict::verdict_number::numbers;
 use crate::present::run::Run;
 use crate::present::why::{Counterfactual, Difference, why};
-use document::text::{count, length};
 
 /// Returns a document with the title, the verdict, its explanations, the alternatives and the
 /// events.

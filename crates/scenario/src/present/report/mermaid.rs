@@ -6,14 +6,14 @@
 
 use std::fmt::Write as _;
 
-use kernel::{HostId, Map, ProcessId, RecordId};
-
-use crate::judge::facts::{IncidentKind, Lease};
-use crate::present::run::Run;
-use crate::words::events::Event;
-use crate::world::topology::{Group, Member};
 use document::model::EventKind;
 use document::text::{instant, words};
+use explain::words::events::Event;
+use judge::facts::{IncidentKind, Lease};
+use judge::world::topology::{Group, Member};
+use kernel::{HostId, Map, ProcessId, RecordId};
+
+use crate::present::run::Run;
 
 /// Maximum number of characters in a line of text.
 const LINE_WIDTH: usize = 44;

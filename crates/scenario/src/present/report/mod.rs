@@ -9,13 +9,10 @@ mod mermaid;
 mod summary;
 mod table;
 
-use kernel::SimTime;
-
-use crate::judge::facts::{Write, WriteKind};
-use crate::present::listing::Assumption;
-use crate::present::run::Run;
 use document::model::{Lock, Reads};
 use document::text::seconds;
+use judge::facts::{Write, WriteKind};
+use kernel::SimTime;
 
 pub use self::json::{assessment_json, json, json_text};
 pub use self::load::{Load, load};
@@ -23,6 +20,8 @@ pub use self::markdown::markdown;
 pub use self::mermaid::mermaid;
 pub use self::summary::{summary, summary_for_terminal};
 pub use self::table::{Columns, table};
+use crate::present::listing::Assumption;
+use crate::present::run::Run;
 
 /// Returns the lines of the headline, and the likely mistake in the document.
 fn verdict_lines(run: &Run) -> impl Iterator<Item = String> {

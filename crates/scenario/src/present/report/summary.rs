@@ -1,10 +1,10 @@
 //! Reports the point of a run on one screen of a terminal.
 
 use document::text::{rounded_length, words};
+use judge::verdict::verdict_number::{VerdictNumber, numbers};
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::table::title;
-use crate::judge::verdict::verdict_number::{VerdictNumber, numbers};
 use crate::present::run::Run;
 
 /// Maximum number of lines.

@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
-use super::{column, writes};
-use crate::judge::verdict::verdict_number::numbers;
-use crate::present::run::Run;
 use document::text::length;
+use judge::verdict::verdict_number::numbers;
 use unicode_width::UnicodeWidthStr as _;
+
+use super::{column, writes};
+use crate::present::run::Run;
 
 /// Returns the verdict, the grants, the writes and the events as aligned columns. Times are in
 /// seconds, with three decimals.

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use judge::facts::Clocks;
 use kernel::{HostId, SimTime};
 
 use super::{Point, readings};
-use crate::judge::facts::Clocks;
 use crate::present::run::Run;
 
 /// Readings of a host's clocks during a run.

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use document::text::{instant, length, offset, possessive, reading, token};
+use judge::world::topology::Topology;
 use kernel::Span;
 
 use super::{Disagreement, HostClocks, LeaseLimit, LeaseSeries, LeaseView, Point};
-use crate::world::topology::Topology;
 
 /// Shorter differences are only message delays: the chart shows them, but the text does not mention
 /// them.

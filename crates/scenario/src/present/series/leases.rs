@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use judge::facts::{Belief, Clocks, Deadline, Lease, Stop};
 use kernel::{HostId, ProcessId, SimTime};
 
 use super::{Point, readings};
-use crate::judge::facts::{Belief, Clocks, Deadline, Lease, Stop};
 use crate::present::run::Run;
 
 /// A lease with both views.

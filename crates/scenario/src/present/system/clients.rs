@@ -1,11 +1,11 @@
 //! Workers with their leases, and the other clients.
 
+use document::model::Shape;
+use judge::facts::{Lease, ServerRole, is_timed_by_workers};
+use judge::world::topology::Group;
 use kernel::{Health, ProcessId, SimTime};
 
 use super::{Countdown, Moment, Node, ServerView, ServiceLease, WorkerState, WorkerView};
-use crate::judge::facts::{Lease, ServerRole, is_timed_by_workers};
-use crate::world::topology::Group;
-use document::model::Shape;
 
 pub(super) fn workers(moment: Moment<'_>, servers: &[ServerView]) -> Vec<WorkerView> {
     let all = || moment.run.topology.group(Group::Workers);

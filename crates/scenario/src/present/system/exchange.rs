@@ -1,11 +1,11 @@
 //! The range of time in which the messages of a grant or an election can be seen.
 
+use judge::peers::message_behind;
+use judge::world::topology::Group;
 use kernel::{RecordId, SimTime, Span};
 
-use crate::judge::peers::message_behind;
 use crate::present::focus::FocusStep;
 use crate::present::run::Run;
-use crate::world::topology::Group;
 
 /// Length of the range in delays of a message, before and after the decision. A phone has room for both together.
 const DELAYS_BEFORE: u64 = 24;

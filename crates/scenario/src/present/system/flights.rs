@@ -1,14 +1,14 @@
 //! Messages on their way, from the trace.
 
+use actors::types::{Msg, SimTypes};
+use document::text::join_words;
+use judge::facts::{Failover, Succession};
+use judge::peers::{PeerMessage, message_behind};
 use kernel::{Delivery, Health, ProcessId, Record, RecordId, RecordKind, SimTime};
 
 use super::phrases::{self, Phrase};
 use super::{MessageView, Moment};
-use crate::judge::facts::{Failover, Succession};
-use crate::judge::peers::{PeerMessage, message_behind};
 use crate::present::run::Run;
-use actors::types::{Msg, SimTypes};
-use document::text::join_words;
 
 /// Number of records before an instant that are searched for messages in flight.
 const SEARCHED_RECORDS: usize = 20_000;

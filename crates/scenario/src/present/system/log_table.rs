@@ -1,16 +1,14 @@
 //! The logs of all servers at one instant, as a table with a row for each server and a column for each index.
 
 use document::model::Shape;
-
+use explain::words::phrases::instant;
+use judge::facts::{Ending, ServerRole};
+use judge::world::topology::Group;
 use kernel::{ProcessId, SimTime};
 
 use super::named::entry_in_question;
 use super::{LogEntry, Moment, Node, ServerView, SystemView, entry_name, servers};
-use crate::judge::facts::{Ending, ServerRole};
-
 use crate::present::run::Run;
-use crate::words::phrases::instant;
-use crate::world::topology::Group;
 
 /// Number of entries at the end of a log that a table contains, and on each side of the entry in question.
 const TAIL: usize = 8;

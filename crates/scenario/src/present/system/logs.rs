@@ -1,11 +1,11 @@
 //! The ends of the servers' logs, and the words for their entries.
 
+use judge::logs;
 use kernel::ProcessId;
 use locks::{EntrySummary, Logged};
 use raft::{Entry, Log, LogId};
 
 use super::{LogEntry, Moment, ServerView};
-use crate::judge::logs;
 use crate::present::run::Run;
 
 /// Number of entries at the end of a log that a view contains.

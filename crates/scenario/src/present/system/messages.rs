@@ -4,15 +4,15 @@ use std::ops::Range;
 
 use actors::types::{Msg, SimTypes};
 use document::text::possessive;
+use judge::facts::Lease;
+use judge::peers::{PeerMessage, message_behind};
+use judge::world::topology::Group;
 use kernel::{ProcessId, Record, RecordId, RecordKind, SimTime};
 use locks::RequestPurpose;
 
 use super::flights::{self, Flight, records_until};
 use super::phrases;
-use crate::judge::facts::Lease;
-use crate::judge::peers::{PeerMessage, message_behind};
 use crate::present::run::Run;
-use crate::world::topology::Group;
 
 /// Number of records before a range that can send a message into it, and after it that can react to one.
 const NEARBY_RECORDS: usize = 1_000;

@@ -19,14 +19,13 @@ mod servers;
 mod stages;
 mod stores;
 
+use document::model::{FaultKind, Shape};
+use document::text::instant;
+use judge::facts::{Block, FaultTarget};
 use kernel::{Health, ProcessId, SimTime};
 use locks::ClockReading;
 
-use crate::judge::facts::{Block, FaultTarget};
 use crate::present::run::Run;
-use document::model::{FaultKind, Shape};
-use document::text::instant;
-
 pub use exchange::exchange;
 pub use flights::{deciding_instant, step};
 pub(crate) use flights::{sent_between, vote_behind};

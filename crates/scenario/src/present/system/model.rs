@@ -1,10 +1,9 @@
 //! The parts of a [`SystemView`].
 
-use kernel::{Health, ProcessId, SimTime};
-
-use crate::judge::facts::ServerRole;
-use crate::words::events::Tone;
 use document::model::Shape;
+use explain::words::events::Tone;
+use judge::facts::ServerRole;
+use kernel::{Health, ProcessId, SimTime};
 
 /// The system at one instant.
 #[derive(Clone, Debug, PartialEq)]

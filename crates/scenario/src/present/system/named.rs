@@ -1,12 +1,12 @@
 //! The entries and the messages that the steps of a run are about. A picture without every detail has no others.
 
+use explain::steps::LogEvent;
+use judge::facts::Ending;
+use judge::peers::message_behind;
 use kernel::{RecordId, SimTime, Span};
 
 use super::flights::sent_between;
 use super::messages::{Message, Prominence, Topic, carried};
-use crate::explain::steps::LogEvent;
-use crate::judge::facts::Ending;
-use crate::judge::peers::message_behind;
 use crate::present::focus::{FocusStep, LeaseEvent, MarkSubject};
 use crate::present::run::Run;
 

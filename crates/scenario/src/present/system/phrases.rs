@@ -1,5 +1,8 @@
 //! Names of messages, and sentences about them.
 
+use actors::types::{Msg, SimTypes};
+use document::text::possessive;
+use explain::words::events::Tone;
 use kernel::{InputKind, Record, RecordKind, TraceText as _};
 use locks::replicated::{MemberMsg, PackedMsg};
 use locks::{Logged, Peer, RequestPurpose, etcd, redis_replicated, regions};
@@ -7,9 +10,6 @@ use raft::Message;
 
 use super::logs::{entry_text, entry_title};
 use crate::present::run::Run;
-use crate::words::events::Tone;
-use actors::types::{Msg, SimTypes};
-use document::text::possessive;
 
 /// Words for a message, without its receivers.
 #[derive(PartialEq)]

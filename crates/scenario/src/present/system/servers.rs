@@ -1,5 +1,9 @@
 //! Lock servers: role, term, votes and election timer.
 
+use actors::Actor;
+use actors::types::{self, Timer};
+use judge::facts::ServerRole;
+use judge::world::topology::{Group, Member};
 use kernel::{Health, Map, ProcessId, SimTime, World};
 use locks::{Disk, Logged, Server, ServerTimer, etcd, replicated};
 use raft::LogId;
@@ -8,10 +12,6 @@ use super::log_table::Slot;
 use super::logs::{self, ServerLog};
 use super::records::records;
 use super::{Moment, ServerView, Votes};
-use crate::judge::facts::ServerRole;
-use crate::world::topology::{Group, Member};
-use actors::Actor;
-use actors::types::{self, Timer};
 
 pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
     let Moment { run, at } = moment;

@@ -1,14 +1,15 @@
 //! The stages of a commit, an election or a promotion, for a playback.
 
 use document::text::{join_words, possessive};
+use explain::words::failover::lease_fates;
+use judge::facts::{DeadlineBy, Failover, Succession};
+use judge::peers::PeerMessage;
+use judge::world::topology::Group;
 use kernel::{InputKind, RecordKind, SimTime, Span};
 
 use super::flights::Flight;
-use crate::judge::facts::{DeadlineBy, Failover, Succession};
-use crate::judge::peers::PeerMessage;
 use crate::present::focus::{LeaseEvent, MarkSubject};
 use crate::present::run::Run;
-use crate::world::topology::Group;
 
 /// Number of records before a leader's note among which its timeout is expected.
 const CAUSES_MAX: usize = 32;
@@ -71,7 +72,7 @@ pub fn stages(run: &Run, failover: &Failover) -> Vec<Stage> {
         .map(|deadline| deadline.set)
         .find(|set| *set >= term.from);
     let role = if is_election { "is the new leader." } else { "is promoted, with the data that it has." };
-    let sentence = format!("{successor} {role}{}", failover.fates(&run.facts, &run.topology));
+    let sentence = format!("{successor} {role}{}", lease_fates(failover, &run.facts, &run.topology));
     all.push(Stage { from: term.from, to: restart.unwrap_or(term.from), sentence });
     all
 }

@@ -1,12 +1,12 @@
 //! Stores with their fences and their last decisions.
 
+use document::model::FaultKind;
+use explain::words::events::Tone;
+use judge::facts::Write;
+use judge::world::topology::Group;
 use kernel::ProcessId;
 
 use super::{Moment, StoreView};
-use crate::judge::facts::Write;
-use crate::words::events::Tone;
-use crate::world::topology::Group;
-use document::model::FaultKind;
 
 pub(super) fn stores(moment: Moment<'_>) -> Vec<StoreView> {
     moment.run.topology.group(Group::Stores).map(|member| store(moment, member.process)).collect()

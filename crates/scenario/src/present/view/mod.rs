@@ -3,12 +3,11 @@
 
 mod servers;
 
-use kernel::{Health, Mono, Now, ProcessId, World};
-use locks::ClockReading;
-
-use crate::world::topology::{Member, Topology};
 use actors::Actor;
 use document::text::{reading, token};
+use judge::world::topology::{Member, Topology};
+use kernel::{Health, Mono, Now, ProcessId, World};
+use locks::ClockReading;
 
 /// State of a process.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,5 +1,8 @@
 //! State of a lock server, in words.
 
+use actors::Actor;
+use document::text::{instant, length, token};
+use judge::world::topology::Topology;
 use kernel::{Mono, ProcessId, SimTime, World};
 use locks::chubby::{Chubby, LeaseState};
 use locks::claim::ClaimTable;
@@ -13,9 +16,6 @@ use locks::zookeeper::ZooKeeper;
 use locks::{AnyReplica, AnyService, ClockReading, Server};
 
 use super::{Lines, reading_text};
-use crate::world::topology::Topology;
-use actors::Actor;
-use document::text::{instant, length, token};
 
 pub(super) fn describe(
     server: &Server,

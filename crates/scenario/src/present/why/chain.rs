@@ -7,18 +7,18 @@
 //!
 //! The chain of a number that the headline explains has the same faults as the headline.
 
+use document::model::{EventKind, FaultKind};
+use explain::clocks::{deciding_clocks, timestamp_clock};
+use explain::overlaps::{first_concurrent_work, first_overlap};
+use explain::words::events::Event;
+use judge::assessment::Assessor;
+use judge::facts::{Belief, Block, Facts, IncidentKind, Lease, Stop, SweepKind, Write, WriteKind};
+use judge::verdict::verdict_number::VerdictNumber;
+use judge::verdict::{last_claim, regressions, unfinished_jobs, valid_rejections};
+use judge::world::topology::{Group, Topology};
 use kernel::{ProcessId, RecordId, SimTime};
 
-use crate::explain::clocks::{deciding_clocks, timestamp_clock};
-use crate::explain::overlaps::{first_concurrent_work, first_overlap};
-use crate::judge::assessment::Assessor;
-use crate::judge::facts::{Belief, Block, Facts, IncidentKind, Lease, Stop, SweepKind, Write, WriteKind};
-use crate::judge::verdict::verdict_number::VerdictNumber;
-use crate::judge::verdict::{last_claim, regressions, unfinished_jobs, valid_rejections};
 use crate::present::run::Run;
-use crate::words::events::Event;
-use crate::world::topology::{Group, Topology};
-use document::model::{EventKind, FaultKind};
 
 /// Explanation of one or more nonzero numbers of the verdict.
 #[derive(Clone, Debug, PartialEq)]

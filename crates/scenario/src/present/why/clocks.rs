@@ -1,29 +1,28 @@
 //! The clocks that decide a run's leases.
 
+use explain::circumstance::Circumstance;
+use explain::deciding_clock::{self, ClockOwner, DecidingClock};
+use explain::words::answer::{NO_CHANGE, circumstance_text};
+use judge::world::topology::Group;
 use kernel::{FaultId, ProcessId, SimTime};
 
-use crate::explain::circumstance::Circumstance;
-use crate::explain::deciding_clock::{self, ClockOwner, DecidingClock};
 use crate::present::run::Run;
-use crate::words::answer::{NO_CHANGE, circumstance_text};
-use crate::world::topology::Group;
 
-impl DecidingClock {
-    pub fn of(run: &Run) -> Self {
-        Self::in_facts(&run.scenario.lock, &run.facts)
-    }
+/// Returns the clock that ends the run's leases.
+pub fn deciding_clock(run: &Run) -> DecidingClock {
+    DecidingClock::in_facts(&run.scenario.lock, &run.facts)
+}
 
-    /// Returns the process whose clock would end the lease of `holder` at an instant.
-    pub fn process(self, run: &Run, holder: ProcessId, at: SimTime) -> Option<ProcessId> {
-        let members = |group| run.topology.group(group).map(|member| member.process);
-        match self.owner {
-            ClockOwner::Server => deciding_clock::server_at(&run.facts, &run.topology, at),
-            ClockOwner::Waiter => {
-                let waits = run.facts.lock_waits.iter().filter(|wait| wait.until.is_none_or(|end| end > at));
-                waits.map(|wait| wait.worker).chain(members(Group::Workers)).find(|next| *next != holder)
-            }
-            ClockOwner::Nobody => None,
+/// Returns the process whose clock would end the lease of `holder` at an instant.
+pub fn deciding_process(run: &Run, holder: ProcessId, at: SimTime) -> Option<ProcessId> {
+    let members = |group| run.topology.group(group).map(|member| member.process);
+    match deciding_clock(run).owner {
+        ClockOwner::Server => deciding_clock::server_at(&run.facts, &run.topology, at),
+        ClockOwner::Waiter => {
+            let waits = run.facts.lock_waits.iter().filter(|wait| wait.until.is_none_or(|end| end > at));
+            waits.map(|wait| wait.worker).chain(members(Group::Workers)).find(|next| *next != holder)
         }
+        ClockOwner::Nobody => None,
     }
 }
 

@@ -1,12 +1,12 @@
 //! Simulates alternatives: the scenario without each fault, and with each protection switched.
 
 use document::{Document, FaultKey, Path, Protection};
+use explain::words::events::Headline;
+use explain::words::explanation::estimated_headline;
+use judge::reruns::Reruns;
+use judge::verdict::verdict_number::{Amount, VerdictNumber};
 
-use crate::judge::reruns::Reruns;
-use crate::judge::verdict::verdict_number::{Amount, VerdictNumber};
 use crate::present::run::Run;
-use crate::words::events::Headline;
-use crate::words::explanation::estimated_headline;
 
 /// A changed scenario and its outcome.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,10 +1,10 @@
 //! Finds signs that the document itself is wrong, and not the system that it describes.
 
 use document::model::writes_in;
+use judge::facts::{Write, WriteKind};
+use judge::reruns::Reruns;
 use kernel::ProcessId;
 
-use crate::judge::facts::{Write, WriteKind};
-use crate::judge::reruns::Reruns;
 use crate::present::run::Run;
 
 /// Returns a sentence about the likely mistake in the document of an unsafe run: a program that does not read its

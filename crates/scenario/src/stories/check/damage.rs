@@ -2,10 +2,11 @@
 
 use document::model::{Expect, ExpectAssessment, ExpectVerdict, Scenario};
 use document::{Dur, Expected, Path, ScenarioKey, ValueChange};
+use explain::words::reasons::unsettled_reason;
+use judge::assessment::{Data, Tone, Unsettled};
+use judge::trial::Judged;
 use kernel::SimTime;
 
-use crate::judge::assessment::{Data, Tone, Unsettled};
-use crate::judge::trial::Judged;
 use crate::present::run::{Run, simulate};
 use crate::stories::check::expect::{Outcome, check_one};
 
@@ -50,7 +51,7 @@ pub(super) fn check_default(run: &Run) -> Option<Outcome> {
     Some(match assessment.data {
         Data::Intact => Outcome { ok: true, ..outcome },
         Data::NotModelled => unknown("the workers have no common store, so damage is not modelled"),
-        Data::Open => unknown(&assessment.unsettled.map(Unsettled::text).unwrap_or_default()),
+        Data::Open => unknown(&assessment.unsettled.map(unsettled_reason).unwrap_or_default()),
         Data::Damaged => {
             let failure = Outcome { got: "data = damaged".to_owned(), ..outcome };
             match settled {

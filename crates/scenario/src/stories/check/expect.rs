@@ -1,21 +1,21 @@
 //! Compares a run with the expectations of its document. `explore` checks those that must hold for
 //! every value of a duration, and tolerances.
 
-use kernel::{SimTime, Span};
-
-use crate::judge::assessment::Assessment;
-use crate::judge::facts::{Lease, Write};
-use crate::judge::verdict::Verdict;
-use crate::judge::verdict::verdict_number::{Amount, numbers};
-use crate::present::report::writes;
-use crate::present::run::Run;
-use crate::stories::check::damage;
-use crate::words::events::Event;
 use document::model::{
     Expect, ExpectAssessment, ExpectEvent, ExpectGrant, ExpectVerdict, ExpectWrite, Names,
 };
 use document::text::{self, instant, length};
 use document::{Dur, Expected, ValueChange};
+use explain::words::events::Event;
+use judge::assessment::Assessment;
+use judge::facts::{Lease, Write};
+use judge::verdict::Verdict;
+use judge::verdict::verdict_number::{Amount, numbers};
+use kernel::{SimTime, Span};
+
+use crate::present::report::writes;
+use crate::present::run::Run;
+use crate::stories::check::damage;
 
 /// Result of one expectation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,9 +2,9 @@
 
 use document::lint::{Finding, Rule};
 use document::{Document, FaultKey, Owner, Path, Problem, Problems, ValueChange};
+use judge::reruns::Reruns;
 use serde_json::{Map, Value, json};
 
-use crate::judge::reruns::Reruns;
 use crate::present::run::simulate;
 use crate::stories::check::{missed, valid};
 
@@ -32,7 +32,7 @@ pub fn lint(document: &Document) -> Vec<VariantFinding> {
         let found: Vec<_> = found.into_iter().filter(is_new).collect();
         findings.extend(found.into_iter().map(|finding| (variant.clone(), finding)));
     }
-    if let Ok(Err(line)) = document.scenario().map(|scenario| crate::world::recording::check(&scenario)) {
+    if let Ok(Err(line)) = document.scenario().map(|scenario| judge::world::recording::check(&scenario)) {
         findings.extend(invalid(line.problem(document).into()).into_iter().map(|finding| (None, finding)));
     }
     findings

@@ -7,13 +7,13 @@ pub mod lint;
 
 use document::model::{EventKind, Scenario};
 use document::{Document, Problem, Problems};
+use explain::words::events;
+use judge::world::recording;
+use judge::world::topology::PlannedFault;
 
 use crate::present::run::{Run, simulate};
 use crate::stories::check::expect::Outcome;
 use crate::stories::lesson;
-use crate::words::events;
-use crate::world::recording;
-use crate::world::topology::PlannedFault;
 
 /// A document with one of its variants applied, or as written.
 #[derive(Clone, Debug)]

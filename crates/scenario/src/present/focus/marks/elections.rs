@@ -3,13 +3,13 @@
 
 use actors::Actor;
 use document::model::{Lock, Reads};
+use explain::steps::LogEvent;
+use judge::facts::{Clocks, LeaderTerm, StaleRead};
+use judge::peers::PeerMessage;
 use kernel::{InputKind, Mono, RecordKind, SimTime};
 use locks::{ClockReading, Server};
 
 use super::{ElectionEvent, MarkSubject, Marks};
-use crate::explain::steps::LogEvent;
-use crate::judge::facts::{Clocks, LeaderTerm, StaleRead};
-use crate::judge::peers::PeerMessage;
 use crate::present::system::{Message, sent_between, vote_behind};
 
 impl Marks<'_> {

@@ -2,14 +2,14 @@
 
 use actors::types::{Msg, SimTypes};
 use document::model::Availability;
+use explain::wait::{Part, Reason, lock_delays};
+use judge::assessment::has_only_leaders;
+use judge::facts::{
+    Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind,
+};
 use kernel::{ProcessId, Record, RecordKind, SimTime};
 
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
-use crate::explain::wait::{Part, Reason, lock_delays};
-use crate::judge::assessment::has_only_leaders;
-use crate::judge::facts::{
-    Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind,
-};
 use crate::present::focus::{FocusStep, StepSubject};
 use crate::present::system::{Message, sent_between};
 

@@ -2,11 +2,11 @@
 
 use actors::types::{Note, SimTypes};
 use document::model::Lock;
+use judge::facts::{Clocks, Ending, LeaderTerm, Lease};
+use judge::logs::LogWrite;
 use kernel::{ProcessId, Record, RecordKind, Span};
 
 use super::{LeaseEvent, MarkSubject, Marks};
-use crate::judge::facts::{Clocks, Ending, LeaderTerm, Lease};
-use crate::judge::logs::LogWrite;
 use crate::present::system::Message;
 
 /// A lease that was open when another server became the leader.

@@ -1,11 +1,12 @@
 //! Marks for the reads, checks and claims that let a write through, or made it unnecessary.
 
+use explain::words::terms::Check;
+use judge::assessment::{LostUpdate, first_lost_update};
+use judge::facts::{EntryKind, IncidentKind, Write, WriteKind};
+
 use super::holds::is_under;
 use super::{EXAMPLES, IncidentRole, Marks, WriteRole};
-use crate::judge::assessment::{LostUpdate, first_lost_update};
-use crate::judge::facts::{EntryKind, IncidentKind, Write, WriteKind};
 use crate::present::focus::StepSubject;
-use crate::words::terms::Check;
 
 impl Marks<'_> {
     pub(super) fn stores(&mut self) {

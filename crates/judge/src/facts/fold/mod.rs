@@ -1,0 +1,293 @@
+//! Derives the facts in one pass over the trace.
+
+mod downtime;
+mod effects;
+mod faults;
+mod grant_copies;
+mod index;
+mod journal;
+mod locks;
+mod pauses;
+mod request_map;
+mod roles;
+mod store_waits;
+mod stores;
+mod work;
+
+use ::locks::{GrantId, Key};
+use ::stores::Op;
+use document::model::{ClockKind, Lock, Scenario};
+use kernel::{
+    FaultId, HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace,
+};
+
+use self::effects::Applied;
+use self::grant_copies::GrantCopies;
+use self::index::FactIndex;
+use self::request_map::RequestMap;
+use self::store_waits::OpenRequest;
+use self::stores::StoredEntry;
+use super::clocks::{Clocks, is_timed_by_workers};
+use super::{Facts, Incident, IncidentKind, Loss, WrongClock};
+use crate::world::topology::Topology;
+use actors::SidecarMsg;
+use actors::types::{Msg, Note, SimTypes, Write};
+
+/// Derives the facts of a run from its trace. A trace does not tell whose clock ends a lease, or at which point a pause
+/// stops its process. So this reads all deadlines as the servers have noted them, and begins each pause with its fault.
+/// The facts of a `scenario::Run` follow its scenario in both.
+pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
+    fold_with(trace, topology, Timing::default())
+}
+
+/// Derives the facts of a run of this scenario.
+pub fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) -> Facts {
+    let timing = Timing {
+        is_timed_by_workers: is_timed_by_workers(&scenario.lock),
+        follows_wall_clock: matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.clock == ClockKind::Wall),
+        pauses_before_send: pauses::pauses_before_send(scenario),
+    };
+    let mut facts = fold_with(trace, topology, timing);
+    facts.find_minimum_holds(scenario, topology);
+    facts
+}
+
+/// The settings that decide the true times of some records.
+#[derive(Default)]
+struct Timing {
+    is_timed_by_workers: bool,
+    /// True if the servers note monotonic deadlines, but move them when their wall clocks are set.
+    follows_wall_clock: bool,
+    pauses_before_send: Vec<FaultId>,
+}
+
+fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Facts {
+    let mut fold = Fold {
+        timing,
+        taken_early: Vec::new(),
+        trace,
+        topology,
+        clocks: Clocks::new(trace),
+        facts: Facts::default(),
+        index: FactIndex::default(),
+        copies: Map::new(),
+        unwatched: Map::new(),
+        asked: RequestMap::new(),
+        open_requests: Map::new(),
+        applied: Map::new(),
+        touched: Map::new(),
+        acked: Map::new(),
+        acked_since_boot: Map::new(),
+        versions: Map::new(),
+        acked_when_sent: RequestMap::new(),
+        lost_writes: 0,
+        last_grant: LastEvent::default(),
+        last_decisions: Map::new(),
+        without_sidecar: Map::new(),
+        restored: Map::new(),
+        journals: Map::new(),
+        entries: Map::new(),
+        seen_records: Map::new(),
+    };
+    fold.wrong_clocks();
+    fold.first_leader();
+    for (index, record) in trace.records().iter().enumerate() {
+        let id = RecordId(index as u32);
+        if !fold.taken_early.contains(&id) {
+            fold.take(id, record);
+        }
+    }
+    index::link(&mut fold.facts);
+    fold.facts.lost_writes = fold.lost_writes;
+    fold.facts
+}
+
+/// Reports if [`fold`] reads a record for the verdict. The others are only causes.
+pub(crate) fn needed_for_verdict(what: &RecordKind<SimTypes>, cause: RecordId) -> bool {
+    match what {
+        RecordKind::Input(InputKind::Message) => cause != RecordId::NONE,
+        RecordKind::Sent { msg: Msg::Lock(msg), .. } => !msg.is_between_servers(),
+        RecordKind::Persisted(write) => matches!(write, Write::Store(_)),
+        RecordKind::Input(_) | RecordKind::Dropped => false,
+        RecordKind::Sent { .. } | RecordKind::Noted(_) | RecordKind::Fault(_) => true,
+    }
+}
+
+/// A request to a store.
+struct SentRequest {
+    sent: SimTime,
+    under: Option<u64>,
+}
+
+struct Fold<'a> {
+    trace: &'a Trace<SimTypes>,
+    topology: &'a Topology,
+    clocks: Clocks<'a>,
+    timing: Timing,
+    /// Notes that a pause has held back, and that were taken with their input.
+    taken_early: Vec<RecordId>,
+    facts: Facts,
+    index: FactIndex,
+    /// Copies of each grant, for Redlock and handover.
+    copies: Map<(Key, GrantId), GrantCopies>,
+    /// Deadlines whose server is down, by their records, each with the instant at which its wrong clock reaches it.
+    unwatched: Map<RecordId, SimTime>,
+    asked: RequestMap<SentRequest>,
+    /// Request for whose answer each worker waits.
+    open_requests: Map<ProcessId, OpenRequest>,
+    /// Effects that each store has applied, by item.
+    applied: Map<(ProcessId, u32), Applied>,
+    /// Index of the newest lease under which a worker has accessed each store.
+    touched: Map<ProcessId, usize>,
+    /// Highest version of each store's row, or revision of the lock service, that a client has
+    /// received.
+    acked: Map<ProcessId, u64>,
+    /// The same, since the last start of the store.
+    acked_since_boot: Map<ProcessId, u64>,
+    /// Version of each store's row.
+    versions: Map<ProcessId, u64>,
+    /// Highest acknowledged version at the time of each read request.
+    acked_when_sent: RequestMap<u64>,
+    lost_writes: u64,
+    /// Last grant, and last decision of each store. A decision depends on the newest grant.
+    last_grant: LastEvent,
+    last_decisions: Map<ProcessId, LastEvent>,
+    /// Workers whose sidecar has crashed with their locks, until they learn of it.
+    without_sidecar: Map<ProcessId, ()>,
+    /// Processes whose next start is from a backup.
+    restored: Map<ProcessId, ()>,
+    /// Answers of each journal's nodes.
+    journals: Map<ProcessId, self::journal::Journal>,
+    /// Entries of the stores that have a lifetime.
+    entries: Map<(ProcessId, ::stores::Key), StoredEntry>,
+    /// Wait in which each worker last found its lock held, and the version of the record that it
+    /// read, if the lock service has records.
+    seen_records: Map<ProcessId, (usize, Option<u64>)>,
+}
+
+/// Key of the lock service in maps by store.
+const SERVICE: ProcessId = ProcessId::NONE;
+
+impl Fold<'_> {
+    fn take(&mut self, id: RecordId, record: &Record<SimTypes>) {
+        self.compare_order(record);
+        match &record.what {
+            RecordKind::Noted(Note::Raft(note)) => self.raft(id, record, note),
+            RecordKind::Noted(Note::Lock(note)) => self.lock(id, record, note),
+            RecordKind::Noted(Note::Store(note)) => self.store(id, record, note),
+            RecordKind::Noted(Note::Worker(note)) => self.work(id, record, note),
+            RecordKind::Noted(Note::Sweep(note)) => self.sweep(id, record, *note),
+            RecordKind::Fault(event) => self.on_fault_event(id, record, event),
+            RecordKind::Input(input) => {
+                if matches!(input, InputKind::Message) {
+                    self.took_message(id, record);
+                }
+                self.stop_at_input(id, record);
+            }
+            RecordKind::Persisted(Write::Store(change)) => self.stored(id, record, change),
+            RecordKind::Sent { msg: Msg::Lock(msg), .. } => {
+                if let Some(id) = msg.sent_request_id() {
+                    let acked = self.acked.get(&SERVICE).copied().unwrap_or(0);
+                    self.acked_when_sent.insert(record.process, id, acked);
+                }
+            }
+            RecordKind::Sent { msg: Msg::Sidecar(msg), .. } => self.sidecar_request(id, record, msg),
+            RecordKind::Sent {
+                msg: Msg::Store(::stores::Msg::Request { id, op: Op::Requeue(_) }), ..
+            } => {
+                // Sweepers do not announce their requests, and act without a grant.
+                self.asked.insert(
+                    record.process,
+                    u64::from(*id),
+                    SentRequest { sent: record.at, under: None },
+                );
+            }
+            RecordKind::Sent { to, msg: Msg::Store(msg), delivery } => {
+                self.store_message_is_sent(record, *to, msg, *delivery)
+            }
+            RecordKind::Sent { .. } | RecordKind::Dropped | RecordKind::Persisted(_) => {}
+        }
+    }
+
+    /// Compares the order of grants and decisions: see [`LastEvent`].
+    fn compare_order(&mut self, record: &Record<SimTypes>) {
+        match &record.what {
+            RecordKind::Noted(Note::Lock(::locks::Note::Granted(_))) => {
+                self.last_grant.happens(record.at);
+                self.last_decisions.values().for_each(|last| last.precedes(record.at));
+            }
+            RecordKind::Noted(Note::Store(_)) => {
+                self.last_decisions.entry(record.process).or_default().happens(record.at);
+                self.last_grant.precedes(record.at);
+            }
+            _ => {}
+        }
+    }
+
+    fn incident(&mut self, record: RecordId, at: SimTime, process: ProcessId, what: IncidentKind) {
+        if what.ends_pass() || matches!(what, IncidentKind::ShutsDown { .. }) {
+            self.request_ends(process, at);
+        }
+        self.facts.incidents.push(Incident { at, process, what, record });
+    }
+
+    fn wrong_clocks(&mut self) {
+        for (host, offset, drift_ppm) in self.clocks.wrong() {
+            let is_on_host = |record: &Record<SimTypes>| {
+                record.process != ProcessId::NONE && self.topology.host_of(record.process) == host
+            };
+            if let Some(first) = self.trace.records().iter().position(is_on_host) {
+                let record = RecordId(first as u32);
+                self.facts.wrong_clocks.push(WrongClock { host, offset, drift_ppm, record });
+            }
+        }
+    }
+
+    fn host(&self, process: ProcessId) -> HostId {
+        self.topology.host_of(process)
+    }
+
+    /// Records the versions and revisions that the receiver has now seen as acknowledged.
+    fn took_message(&mut self, id: RecordId, record: &Record<SimTypes>) {
+        let Some(Record { what: RecordKind::Sent { msg, .. }, process: from, .. }) =
+            self.trace.get(record.cause)
+        else {
+            return;
+        };
+        match msg {
+            Msg::Lock(msg) => {
+                if let Some(revision) = msg.acked_revision() {
+                    let acked = self.acked.entry(SERVICE).or_default();
+                    *acked = (*acked).max(revision);
+                }
+                if msg.is_taken() {
+                    self.lock_held(id, record, msg);
+                }
+            }
+            Msg::Store(::stores::Msg::Reply { answer, .. }) => {
+                if !matches!(**answer, ::stores::Answer::Retry(_)) {
+                    self.request_ends(record.process, record.at);
+                }
+                if let ::stores::Answer::Accepted(before) = &**answer {
+                    // An answer to a statement does not mean that its transaction is committed.
+                    let is = self.versions.get(from).copied().unwrap_or(0);
+                    let told = (u64::from(before.version) + 1).min(is);
+                    for acked in [&mut self.acked, &mut self.acked_since_boot] {
+                        let acked = acked.entry(*from).or_default();
+                        *acked = (*acked).max(told);
+                    }
+                }
+            }
+            Msg::Heartbeat | Msg::Terminate => {}
+            Msg::Sidecar(msg) => {
+                if matches!(**msg, SidecarMsg::Restarted)
+                    && self.without_sidecar.remove(&record.process).is_some()
+                {
+                    self.beliefs_end(id, record.at, record.process, Loss::Crashed);
+                }
+            }
+            Msg::Store(::stores::Msg::Journal(_)) => self.request_ends(record.process, record.at),
+            Msg::Store(::stores::Msg::Request { .. } | ::stores::Msg::Fence(_)) => {}
+        }
+    }
+}

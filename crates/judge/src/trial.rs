@@ -1,0 +1,435 @@
+//! Simulations of which only the verdict is wanted.
+
+use std::rc::Rc;
+
+use actors::Actor;
+use actors::types::{Note, SimTypes};
+use document::Dur;
+use document::limits::HORIZON_MAX;
+use document::model::{Fault, Lock, Scenario, time_in};
+use kernel::{FaultId, Health, Plan, Record, RecordKind, SimTime, Span, Trace, World};
+
+use super::cancel;
+use super::reruns::Rerun;
+use crate::assessment::{Assessment, Assessor, Unsettled};
+use crate::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
+use crate::verdict::{Activity, Verdict, verdict_of};
+use crate::world::topology::{Group, Member, PlannedFault, Topology, plan_fault, plan_until};
+
+/// See `scenario::Simulation::STEPS_MAX`.
+pub const STEPS_MAX: u64 = 2_000_000;
+
+/// Result of a [`Trial`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Judged {
+    /// Counts and `concurrent_work` at `end`, and the other times at the scenario's duration.
+    pub verdict: Verdict,
+    /// Judgement at `end`.
+    pub assessment: Assessment,
+    /// Longest time in which nobody worked under a wanted lock.
+    pub longest_idle: Span,
+    /// True if nobody works under a wanted lock at `end`, so that `longest_idle` can still grow.
+    pub ends_idle: bool,
+    /// Number of locks that holders lost or gave up.
+    pub losses: u64,
+    /// Number of writes that [replaced a newer value of their own worker](Facts::overwrites_own_value).
+    pub own_overwrites: u64,
+    /// True if the run has damage, and all of it comes from [writes that were sent again](Facts::is_own_retry). No lock
+    /// prevents that.
+    pub is_only_own_retry: bool,
+    /// Number of periods of a schedule in which no worker completed the job.
+    pub missed_periods: u64,
+    /// True if there are such periods, and `longest_idle` also exceeds the `takeover_goal`.
+    pub is_stuck_with_missed_periods: bool,
+    /// Number of items that all stores have.
+    pub items_done: u64,
+    /// Number of programs that reached their end.
+    pub programs_finished: u64,
+    /// Time at which a worker sent the last write.
+    pub last_write: Option<SimTime>,
+    /// Time at which the simulation ended.
+    pub end: SimTime,
+    /// Number of steps since the start of the simulation.
+    pub steps: u64,
+}
+
+/// How far a worker has come since its process started. Steps count in the order in which they are written, without the loops
+/// around them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StepsReached {
+    /// Number of the first steps of its program, up to the furthest one that it has begun.
+    pub program: usize,
+    /// The same for its shutdown steps.
+    pub shutdown: usize,
+    /// Index of the step that it runs now. The shutdown steps follow those of the program.
+    pub current: Option<usize>,
+}
+
+/// Simulation without events and snapshots, which records only what the verdict needs.
+///
+/// A fault can be added or moved before it begins, and ended early. So simulations that differ only in a fault
+/// can continue copies of the same trial.
+#[derive(Clone, Debug)]
+pub struct Trial {
+    scenario: Rc<Scenario>,
+    topology: Rc<Topology>,
+    world: World<Actor>,
+    trace: Trace<SimTypes>,
+    horizon: SimTime,
+    /// Steps so far, and their maximum.
+    steps: u64,
+    budget: u64,
+}
+
+impl Trial {
+    /// Factor by which a run that can still do damage is continued, at least.
+    pub const LONGER: u64 = 10;
+
+    /// Creates a trial that has not started.
+    pub fn new(scenario: &Scenario) -> Self {
+        Self::with_budget(scenario, STEPS_MAX)
+    }
+
+    /// Creates a trial that stops after `budget` steps.
+    pub fn with_budget(scenario: &Scenario, budget: u64) -> Self {
+        let (topology, plan) = plan_until(scenario, Plan::<Actor>::HORIZON_MAX);
+        Self {
+            scenario: Rc::new(scenario.clone()),
+            topology: Rc::new(topology),
+            world: World::new(plan),
+            trace: Trace::filtered(needed_for_verdict),
+            horizon: SimTime::ZERO + scenario.duration.0,
+            steps: 0,
+            budget,
+        }
+    }
+
+    /// Returns the simulated time.
+    pub fn now(&self) -> SimTime {
+        self.world.now()
+    }
+
+    /// Returns the number of steps so far.
+    pub fn steps(&self) -> u64 {
+        self.steps
+    }
+
+    /// Handles all events up to and including `until`, but none after the scenario's duration.
+    pub fn run_until(&mut self, until: SimTime) {
+        self.advance(until.min(self.horizon));
+    }
+
+    fn advance(&mut self, until: SimTime) {
+        while !self.is_spent()
+            && let Some(taken) = step(&mut self.world, until, &mut self.trace)
+        {
+            self.steps += taken;
+        }
+    }
+
+    /// Sets the budget to this number of further steps.
+    pub(super) fn allow_steps(&mut self, steps: u64) {
+        self.budget = self.steps + steps;
+    }
+
+    fn is_spent(&self) -> bool {
+        self.steps >= self.budget
+    }
+
+    /// Finds an enabled fault by its name in the document.
+    pub fn fault(&self, id: &str) -> Option<FaultId> {
+        let index = self.topology.faults.iter().position(|fault| *fault.id == *id);
+        index.map(|index| FaultId(index as u16))
+    }
+
+    /// Moves the start of a fault. The start must be a fixed time, and both the old and the new one
+    /// must lie after [`Trial::now`].
+    pub fn move_fault(&mut self, fault: FaultId, at: SimTime) {
+        self.world.move_fault(fault, at);
+    }
+
+    /// Adds an enabled fault as the last one of the scenario, which must allow it. Unless the trial has not started, its fixed
+    /// times must lie after [`Trial::now`].
+    pub fn add_fault(&mut self, fault: &Fault) -> FaultId {
+        let mut add_command = |command| self.world.add_command(command);
+        let (planned, of_kernel) = plan_fault(fault, &self.scenario, &self.topology, &mut add_command);
+        Rc::make_mut(&mut self.topology).faults.push(planned);
+        Rc::make_mut(&mut self.scenario).fault.push(fault.clone());
+        self.world.add_fault(of_kernel)
+    }
+
+    /// Gives another length to an active fault with a fixed start. Returns false and changes nothing if the trial cannot
+    /// [continue](World::move_end_of_fault) as one that had this length from the start.
+    #[must_use]
+    pub fn end_fault_after(&mut self, fault: FaultId, length: Span) -> bool {
+        let Some(start) = self.topology.fault(fault).at else { return false };
+        if !self.world.move_end_of_fault(fault, start + length) {
+            return false;
+        }
+        let index = usize::from(fault.0);
+        Rc::make_mut(&mut self.topology).faults[index].span = Some(length);
+        let mut enabled = Rc::make_mut(&mut self.scenario).fault.iter_mut().filter(|fault| fault.enabled());
+        if let Some(stated) = enabled.nth(index) {
+            stated.set_times(stated.at().clone(), Some(Dur(length)));
+        }
+        true
+    }
+
+    pub fn topology(&self) -> &Topology {
+        &self.topology
+    }
+
+    /// Returns how far each worker has come so far, in the order of the scenario.
+    pub fn steps_reached(&self) -> Vec<StepsReached> {
+        let of_worker = |member: &Member| match self.world.machine(member.process) {
+            Actor::Worker(worker) => {
+                let [program, shutdown] = worker.actions_reached();
+                StepsReached { program, shutdown, current: worker.current_action() }
+            }
+            _ => StepsReached::default(),
+        };
+        self.topology.group(Group::Workers).map(of_worker).collect()
+    }
+
+    /// Runs to the end and returns the verdict. It is the same as that of
+    /// `scenario::simulate`.
+    pub fn verdict(mut self) -> Verdict {
+        self.run_until(SimTime::NEVER);
+        verdict_of(&Activity::new(&self.facts(), &self.topology, self.now()).with_programs_of(&self.scenario))
+    }
+
+    /// Runs to the scenario's duration. Verdict and assessment are the same as those of
+    /// `scenario::simulate`.
+    pub fn judge(mut self) -> Judged {
+        self.run_until(SimTime::NEVER);
+        self.judge_now(&self.facts(), self.is_spent(), false).0
+    }
+
+    /// Continues past the scenario's duration until the run has settled, no worker can write or change a lock
+    /// any more, and no worker waits for a lock under which nobody works. Ends at the latest after
+    /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later. If a
+    /// fault or a request for a lock is still to come, the time of the programs is added.
+    pub fn settle(mut self) -> Judged {
+        self.run_until_settled()
+    }
+
+    /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
+    /// need, such as the messages between servers.
+    pub fn settle_with_facts(mut self) -> (Judged, Facts) {
+        self.settle_or_end(None)
+    }
+
+    /// Does the same as [`Trial::settle_with_facts`], but ends as soon as all faults and all workers are over and the run has
+    /// settled. The servers' heartbeats from then on would change neither the assessment nor a count of the verdict.
+    /// Workers on a schedule are never over. Their run ends when it has settled and only repeats itself.
+    pub fn settle_early(&mut self) -> (Judged, Facts) {
+        let end_of = |(fault, planned): (&Fault, &PlannedFault)| {
+            let delay = if let Fault::Delay(delay) = fault { delay.extra.0 } else { Span::ZERO };
+            planned.at.map_or(i64::MAX, |at| (at + planned.span.unwrap_or_default() + delay).display_micros())
+        };
+        let faults = self.scenario.fault.iter().filter(|fault| fault.enabled()).zip(&self.topology.faults);
+        let faults_end = faults.map(end_of).max().unwrap_or(0);
+        // A sweeper writes without any worker.
+        self.settle_or_end(self.scenario.sweeper.is_empty().then_some(faults_end))
+    }
+
+    /// Gives the scenario a longer duration, up to which the trial can then run.
+    pub fn lengthen(&mut self, duration: Span) {
+        self.horizon = self.horizon.max(SimTime::ZERO + duration);
+        Rc::make_mut(&mut self.scenario).duration.0 = self.horizon.since(SimTime::ZERO);
+    }
+
+    /// Returns the facts of the run so far; `None` if the budget is spent.
+    pub fn result(&self) -> Option<Rerun> {
+        if self.is_spent() {
+            return None;
+        }
+        let (scenario, topology) = (self.scenario.clone(), self.topology.clone());
+        Some(Rerun { scenario, topology, facts: self.facts(), end: self.now() })
+    }
+
+    pub(super) fn run_until_settled(&mut self) -> Judged {
+        self.settle_or_end(None).0
+    }
+
+    /// Advances to `until`. If all workers are over after `early_from`, in microseconds, returns the result there if it is
+    /// final. That is tried only once.
+    fn advance_or_end(&mut self, until: SimTime, early_from: &mut Option<i64>) -> Option<(Judged, Facts)> {
+        while let Some(from) = *early_from
+            && !self.is_spent()
+        {
+            self.steps += step(&mut self.world, until, &mut self.trace)?;
+            // The instant does not decide the result, so it must not limit a region.
+            if self.now().display_micros() > from && self.are_workers_over() {
+                *early_from = None;
+                let facts = self.facts();
+                let (judged, is_over) = self.judge_now(&facts, false, false);
+                let has_all_decisions = facts.writes.len() >= facts.sent_writes.len();
+                if is_over && has_all_decisions && !judged.ends_idle {
+                    return Some((judged, facts));
+                }
+            }
+        }
+        self.advance(until);
+        None
+    }
+
+    fn are_workers_over(&self) -> bool {
+        self.topology.group(Group::Workers).all(|member| match self.world.machine(member.process) {
+            Actor::Worker(worker) => worker.is_over() || self.world.health(member.process) == Health::Down,
+            _ => false,
+        })
+    }
+
+    fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
+        let repeats_from = early_from.and_then(|faults_end| self.repeats_from(faults_end));
+        if let Some(early) = self.advance_or_end(self.horizon, &mut early_from) {
+            return early;
+        }
+        let mut facts = self.facts();
+        let (first, mut is_over) = self.judge_now(&facts, self.is_spent(), false);
+        let (mut last, mut further) =
+            (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
+        let mut awaits_programs = false;
+        while !is_over && !self.is_spent() {
+            // Times that do not depend on a varied duration keep the regions of `kernel::observe` large.
+            let longer = self.longer();
+            let steady_from = repeats_from.map_or(longer, |from| from.min(longer));
+            let latest =
+                [steady_from, longer].into_iter().find(|at| self.now() < *at).unwrap_or(SimTime::NEVER);
+            let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
+            if let Some(early) = self.advance_or_end(until, &mut early_from) {
+                (last, facts) = early;
+                break;
+            }
+            facts = self.facts();
+            (last, is_over) = self.judge_now(&facts, false, false);
+            let why = last.assessment.unsettled;
+            awaits_programs |= matches!(why, Some(Unsettled::FaultWaits | Unsettled::LockNotRequested));
+            let is_at_limit = until == Plan::<Actor>::HORIZON_MAX
+                || (until >= longer && until >= self.limit(awaits_programs));
+            if is_at_limit && why == Some(Unsettled::FaultWaits) && !self.is_spent() {
+                last = self.judge_now(&facts, false, true).0;
+            }
+            // A lease of a week or more stands for one without expiry.
+            let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
+            let is_steady = until >= steady_from && why.is_none() && !awaits_takeover();
+            is_over |= is_at_limit || is_steady;
+            further = further.times(3);
+        }
+        let concurrent_work = last.verdict.concurrent_work;
+        let verdict = Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) };
+        (Judged { verdict, ..last }, facts)
+    }
+
+    /// Returns the time from which workers that all run on a schedule only repeat themselves, if no clock drifts. After a jump,
+    /// one clock reaches the periods of another within the size of the jump. `faults_end` is in microseconds.
+    fn repeats_from(&self, faults_end: i64) -> Option<SimTime> {
+        /// The one in which the faults end, and two whole ones.
+        const PERIODS: u64 = 3;
+        let Scenario { worker, fault, host, .. } = &*self.scenario;
+        let mut period = Span::ZERO;
+        for worker in worker {
+            period = period.max(worker.every?.0);
+        }
+        let mut further = period.times(PERIODS) + self.scenario.longest_lease();
+        for fault in fault.iter().filter(|fault| fault.enabled()) {
+            match fault {
+                Fault::ClockJump(jump) => further += Span::from_micros(jump.by.0.unsigned_abs()),
+                Fault::ClockDrift(_) => return None,
+                _ => {}
+            }
+        }
+        // Two clocks can be wrong in opposite directions.
+        let offset = host.iter().map(|host| host.wall_offset.0.unsigned_abs()).max().unwrap_or(0);
+        further += Span::from_micros(offset).times(2);
+        let has_true_rates = host.iter().all(|host| host.drift_ppm == 0);
+        let faults_end = Span::from_micros(faults_end.unsigned_abs());
+        (has_true_rates && faults_end < HORIZON_MAX).then(|| SimTime::ZERO + faults_end + further)
+    }
+
+    fn facts(&self) -> Facts {
+        facts_of(&self.trace, &self.topology, &self.scenario)
+    }
+
+    fn longer(&self) -> SimTime {
+        SimTime::ZERO + self.scenario.duration.0.times(Self::LONGER)
+    }
+
+    /// Returns a time by which all faults have ended and all leases have been taken over, and by which
+    /// the programs have run one after the other if `with_programs`.
+    fn limit(&self, with_programs: bool) -> SimTime {
+        let (Scenario { lock, fault, worker, .. }, lease) = (&*self.scenario, self.scenario.longest_lease());
+        let delays = fault.iter().filter_map(|fault| match fault {
+            Fault::Delay(delay) if delay.enabled => Some(delay.extra.0),
+            _ => None,
+        });
+        let lengths = self
+            .topology
+            .faults
+            .iter()
+            .flat_map(|fault| [fault.span, fault.after.as_ref().map(|(_, plus)| *plus)]);
+        let lease = match lock {
+            Lock::MessageQueue(queue) => lease + queue.longest_check_delay(lease),
+            _ => lease,
+        };
+        let all = lengths.flatten().chain(delays).fold(lease + lock.delay().0, |sum, length| sum + length);
+        let programs = worker.iter().filter(|_| with_programs).filter_map(|worker| worker.program.as_deref());
+        programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))
+    }
+
+    /// Returns the result so far, and whether a longer run would have the same.
+    fn judge_now(&self, facts: &Facts, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
+        let assessor =
+            Assessor::new(Activity::new(facts, &self.topology, self.now()), &self.scenario, is_cut_short);
+        let rows = self
+            .topology
+            .stores
+            .iter()
+            .filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
+        let assessment = if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() };
+        let judged = Judged {
+            verdict: assessor.verdict,
+            assessment,
+            own_overwrites: facts.own_overwrites(&self.topology).count() as u64,
+            is_only_own_retry: assessment.is_unsafe && assessor.is_only_own_retry(),
+            missed_periods: assessor.activity.missed_periods(),
+            is_stuck_with_missed_periods: !assessor.activity.missed.is_empty()
+                && assessor.longest_idle() > self.scenario.takeover_goal(),
+            longest_idle: assessor.longest_idle(),
+            ends_idle: assessor.ends_idle(),
+            losses: assessor.losses().count() as u64,
+            items_done: rows.map(|row| u64::from(row.done)).sum(),
+            programs_finished: facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished).count()
+                as u64,
+            last_write: facts.sent_writes.last().map(|write| write.at),
+            end: self.now(),
+            steps: self.steps,
+        };
+        let is_final = || match judged.ends_idle {
+            true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
+            false => !assessor.may_act(self.longer()) || assessor.is_blocked_for_ever(),
+        };
+        (judged, judged.assessment.unsettled.is_none() && is_final())
+    }
+}
+
+/// Number of deadlines that a server can scan in the time of one step.
+const DEADLINES_PER_STEP: u64 = 64;
+
+/// Handles the next event that is due up to and including `until`. Returns its cost in steps, or
+/// `None` if there is no such event.
+pub fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes>) -> Option<u64> {
+    cancel::check();
+    let (kept, count) = (trace.records().len(), trace.count());
+    if !actors::step(world, until, trace) {
+        return None;
+    }
+    // Notes other than Raft's become facts, events and marks, so they cost eight steps.
+    let is_costly = |record: &&Record<SimTypes>| matches!(&record.what, RecordKind::Noted(note) if !matches!(note, Note::Raft(_)));
+    let costly = trace.records()[kept..].iter().filter(is_costly).count() as u64;
+    // An input of a server with tens of thousands of sessions takes as long as many other inputs.
+    let deadlines = world.machine(world.latest_taker()).deadline_count() as u64;
+    Some(trace.count() - count + 7 * costly + deadlines / DEADLINES_PER_STEP)
+}

@@ -1,0 +1,354 @@
+//! Turns a scenario into a simulation plan: processes, hosts, links and faults.
+
+mod faults;
+mod network;
+mod service;
+mod stores;
+mod workers;
+
+use std::rc::Rc;
+
+use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
+
+pub use self::faults::PlannedFault;
+pub(crate) use self::faults::plan_fault;
+pub use self::network::usual_delay;
+pub use self::service::etcd::promote_extend;
+use actors::Actor;
+use document::anchor::Verb;
+use document::model::{Lock, Scenario, Shape, Step, StoreKind};
+
+/// Groups in which the page shows processes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Group {
+    LockService,
+    Workers,
+    Stores,
+    Sweepers,
+    /// Other users of the lock service, and sidecars.
+    Others,
+}
+
+/// A process of the simulation.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Member {
+    pub process: ProcessId,
+    pub name: Rc<str>,
+    pub host: HostId,
+    pub group: Group,
+}
+
+/// Work of a worker's program at a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Job {
+    pub worker: ProcessId,
+    pub store: ProcessId,
+    /// Number of items that the store has when the work is done; 0 if the program does not say.
+    pub items: u32,
+    /// True if the program marks the work as done.
+    pub finishes: bool,
+    /// True if the worker never continues the work of another one: it waits until the row is
+    /// queued, and no sweeper re-queues it.
+    pub needs_queued_row: bool,
+}
+
+/// Processes and hosts of a simulation, with their names and relations.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Topology {
+    /// Processes in order of their ids.
+    pub members: Vec<Member>,
+    /// Names of the hosts, in order of their ids.
+    pub hosts: Vec<Rc<str>>,
+    /// Enabled faults, in order of their ids in the trace.
+    pub faults: Vec<PlannedFault>,
+    /// How the lock service's servers keep its state.
+    pub shape: Shape,
+    /// Leader at the start with its term, if no note of the trace announces it.
+    pub first_leader: Option<(ProcessId, u64)>,
+    /// Number of servers that must have a grant for it to be valid: a majority for Redlock and
+    /// handover, otherwise 1.
+    pub grant_quorum: usize,
+    /// True if a grant consists of copies on several independent servers.
+    pub has_grant_copies: bool,
+    /// True if the tokens are the terms of the lock service's leaders.
+    pub tokens_are_terms: bool,
+    /// Stores with the locks that protect them.
+    pub protects: Vec<(ProcessId, Rc<str>)>,
+    pub stores: Vec<(ProcessId, ::stores::Kind)>,
+    /// Work of all workers.
+    pub jobs: Vec<Job>,
+    /// Workers whose shutdown steps go on working after they have released a lock, with that lock.
+    pub early_releases: Vec<(ProcessId, Rc<str>)>,
+    /// Workers whose library keeps no counter in the lock, so that their grants have no tokens.
+    pub without_tokens: Vec<ProcessId>,
+    /// Workers whose programs start on a schedule.
+    pub scheduled: Vec<ProcessId>,
+    /// Sidecars with the workers for which they hold locks.
+    pub sidecars: Vec<(ProcessId, ProcessId)>,
+    /// Journals with their nodes. The first node has the store's name.
+    pub journals: Vec<(ProcessId, Rc<[ProcessId]>)>,
+}
+
+impl Topology {
+    pub fn fault(&self, fault: FaultId) -> &PlannedFault {
+        &self.faults[usize::from(fault.0)]
+    }
+
+    pub fn name(&self, process: ProcessId) -> &str {
+        self.members.get(process.index()).map_or("the network", |member| &member.name)
+    }
+    /// Returns the process with this name.
+    pub fn process(&self, name: &str) -> Option<ProcessId> {
+        self.members.iter().find(|member| &*member.name == name).map(|member| member.process)
+    }
+    pub fn host_of(&self, process: ProcessId) -> HostId {
+        self.members[process.index()].host
+    }
+    /// Returns the host with this name, or the host of the process with this name.
+    pub fn host(&self, name: &str) -> Option<HostId> {
+        let named = self.hosts.iter().position(|host| &**host == name).map(|index| HostId(index as u16));
+        named.or_else(|| self.process(name).map(|process| self.host_of(process)))
+    }
+    pub fn group(&self, group: Group) -> impl Iterator<Item = &Member> {
+        self.members.iter().filter(move |member| member.group == group)
+    }
+    /// Returns the lock service's server if it has exactly one.
+    pub fn only_server(&self) -> Option<ProcessId> {
+        let mut servers = self.group(Group::LockService);
+        servers.next().filter(|_| servers.next().is_none()).map(|server| server.process)
+    }
+    /// Returns the lock that protects a store.
+    pub fn lock_of(&self, store: ProcessId) -> Option<&Rc<str>> {
+        self.protects.iter().find(|(protected, _)| *protected == store).map(|(_, lock)| lock)
+    }
+    pub fn kind_of(&self, store: ProcessId) -> Option<&::stores::Kind> {
+        self.stores.iter().find(|(of, _)| *of == store).map(|(_, kind)| kind)
+    }
+
+    /// Returns true if a write to a store cannot replace an earlier one.
+    pub fn only_appends(&self, store: ProcessId) -> bool {
+        use ::stores::Kind;
+        matches!(self.kind_of(store), Some(Kind::IdGenerator(_) | Kind::Kafka(_) | Kind::Stream(_)))
+    }
+    /// Returns true if a store accepts every write.
+    pub fn checks_nothing(&self, store: ProcessId) -> bool {
+        match self.kind_of(store) {
+            Some(::stores::Kind::Unfenced(_)) => true,
+            Some(::stores::Kind::ExternalApi(api)) => api.idempotency.is_none(),
+            _ => false,
+        }
+    }
+
+    /// Returns the worker for which a sidecar holds locks, and any other process itself.
+    pub fn lock_owner(&self, process: ProcessId) -> ProcessId {
+        let worker = self.sidecars.iter().find(|(sidecar, _)| *sidecar == process);
+        worker.map_or(process, |(_, worker)| *worker)
+    }
+    /// Returns the sidecar of a worker.
+    pub fn sidecar_of(&self, worker: ProcessId) -> Option<ProcessId> {
+        self.sidecars.iter().find(|(_, of)| *of == worker).map(|(sidecar, _)| *sidecar)
+    }
+    /// Returns the process whose notes announce an action: for lock actions of a worker with a
+    /// sidecar, that is the sidecar.
+    pub fn notes_from(&self, process: ProcessId, verb: Verb) -> ProcessId {
+        self.sidecar_of(process).filter(|_| verb.is_of_lock_client()).unwrap_or(process)
+    }
+    /// Returns the journal to which a node belongs, and all nodes of that journal.
+    pub fn journal_of(&self, node: ProcessId) -> Option<(ProcessId, &[ProcessId])> {
+        let journal = self.journals.iter().find(|(_, nodes)| nodes.contains(&node))?;
+        Some((journal.0, &journal.1))
+    }
+
+    fn add(&mut self, name: &str, host: Option<&str>, group: Group) -> ProcessId {
+        let process = ProcessId(self.members.len() as u16);
+        let host_name = host.unwrap_or(name);
+        let host = match self.hosts.iter().position(|known| &**known == host_name) {
+            Some(index) => HostId(index as u16),
+            None => {
+                self.hosts.push(host_name.into());
+                HostId(self.hosts.len() as u16 - 1)
+            }
+        };
+        self.members.push(Member { process, name: name.into(), host, group });
+        process
+    }
+}
+
+/// Name of the process that stands for other users of the lock service.
+pub const OTHER_USERS: &str = "other users";
+
+/// Assigns process and host ids and creates the simulation plan. The scenario must be valid.
+pub fn plan(scenario: &Scenario) -> (Topology, Plan<Actor>) {
+    plan_until(scenario, SimTime::ZERO + scenario.duration.0)
+}
+
+/// Does the same as [`plan`], for a simulation that can continue until `horizon`.
+pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Plan<Actor>) {
+    let mut topology = add_processes(scenario);
+    let mut plan = Plan::new(scenario.seed, horizon);
+    for name in &topology.hosts {
+        plan.host(host_spec(scenario, name));
+    }
+    network::links(&scenario.network, &topology, &mut plan);
+    workers::retransmissions(scenario, &topology, &mut plan);
+    let service = service::Service::new(&scenario.lock, &topology);
+    if matches!(scenario.lock, Lock::Consul(_)) {
+        plan.probe_hosts(locks::consul::HOST_CONNECTIONS, service.members().to_vec());
+    }
+    if let Lock::RedisReplicated(redis) = &scenario.lock {
+        plan.monitor(
+            &service.members(),
+            locks::redis_replicated::FIRST_SENTINEL_CONNECTION,
+            redis.down_after.0,
+        );
+    }
+    let mut database: Vec<ProcessId> = topology.only_server().into_iter().collect();
+    database.extend(stores::in_database(scenario, &topology).iter().map(|(store, _)| store));
+    plan.join(database);
+    for member in &topology.members {
+        let (actor, disk_latency) = match member.group {
+            Group::LockService => (service.server(member.process), scenario.lock.disk_latency().0),
+            Group::Others if topology.lock_owner(member.process) != member.process => {
+                (workers::sidecar(scenario, &topology, member.process), Span::ZERO)
+            }
+            Group::Others => (service.background_writer(member.process), Span::ZERO),
+            Group::Workers => (workers::worker(scenario, &topology, member), Span::ZERO),
+            Group::Stores if let Some((journal, _)) = topology.journal_of(member.process) => {
+                let store = named(&scenario.store, |store| &store.name, topology.name(journal));
+                (Actor::Journal(::stores::journal::Node::default()), store.disk_latency.0)
+            }
+            Group::Stores => {
+                let store = named(&scenario.store, |store| &store.name, &member.name);
+                let grant_checker = stores::grant_checker(scenario, &topology, member.process, &service);
+                (Actor::Store(stores::machine(store), grant_checker), store.disk_latency.0)
+            }
+            Group::Sweepers => (workers::sweeper(scenario, &topology, member, &service), Span::ZERO),
+        };
+        let spec = ProcessSpec { disk_latency, ..ProcessSpec::new(&member.name, member.host) };
+        plan.process(spec, actor);
+    }
+    topology.faults = faults::plan_faults(scenario, &topology, &mut plan);
+    (topology, plan)
+}
+
+fn named<'a, T>(items: &'a [T], name_of: impl Fn(&T) -> &String, name: &str) -> &'a T {
+    items.iter().find(|item| name_of(item) == name).expect("every process comes from this list")
+}
+
+fn add_processes(scenario: &Scenario) -> Topology {
+    let mut topology = Topology {
+        shape: scenario.lock.kind().shape,
+        grant_quorum: scenario.lock.grant_quorum(),
+        has_grant_copies: matches!(scenario.lock, Lock::Redlock(_) | Lock::Handover(_))
+            && scenario.lock.nodes().len() > 1,
+        tokens_are_terms: matches!(scenario.lock, Lock::Raft(_)),
+        ..Topology::default()
+    };
+    for node in scenario.lock.nodes() {
+        topology.add(node, None, Group::LockService);
+    }
+    if let Lock::Raft(lock) = &scenario.lock {
+        let servers: Vec<ProcessId> = topology.members.iter().map(|member| member.process).collect();
+        let leader = service::leader(lock.leader.as_deref(), &lock.nodes, &servers);
+        topology.first_leader = leader.map(|leader| (leader, lock.term));
+    }
+    for worker in &scenario.worker {
+        let process = topology.add(&worker.name, worker.host.as_deref(), Group::Workers);
+        topology
+            .without_tokens
+            .extend((scenario.lacks_token(worker) && scenario.lock.is_plain()).then_some(process));
+        topology.scheduled.extend(worker.every.map(|_| process));
+        let shutdown = worker.shutdown.iter().flatten().rev();
+        for step in shutdown.skip_while(|step| matches!(step, Step::Release(_))) {
+            if let Step::Release(step) = step {
+                topology.early_releases.push((process, step.release.as_str().into()));
+            }
+        }
+    }
+    for store in &scenario.store {
+        let process = topology.add(&store.name, store.host.as_deref(), Group::Stores);
+        topology.stores.push((process, stores::kind(store)));
+        if store.kind == StoreKind::Journal {
+            let others = store.journal_nodes().iter();
+            let mut nodes = vec![process];
+            nodes.extend(others.map(|node| topology.add(node, None, Group::Stores)));
+            topology.journals.push((process, nodes.into()));
+        }
+    }
+    for sweeper in &scenario.sweeper {
+        topology.add(&sweeper.name, sweeper.host.as_deref(), Group::Sweepers);
+    }
+    if !scenario.lock.background_writes().is_empty() {
+        topology.add(OTHER_USERS, None, Group::Others);
+    }
+    for worker in &scenario.worker {
+        if let (Some(name), Some(process)) = (&worker.sidecar, topology.process(&worker.name)) {
+            let host = worker.host.as_deref().unwrap_or(&worker.name);
+            let sidecar = topology.add(name, Some(host), Group::Others);
+            topology.sidecars.push((sidecar, process));
+        }
+    }
+    for worker in &scenario.worker {
+        for job in worker.jobs() {
+            let (Some(process), Some(store)) = (topology.process(&worker.name), topology.process(job.store))
+            else {
+                continue;
+            };
+            let is_swept =
+                scenario.sweeper.iter().any(|sweeper| sweeper.store.iter().any(|store| store == job.store));
+            topology.jobs.push(Job {
+                worker: process,
+                store,
+                items: if worker.every.is_some() { 0 } else { job.items },
+                finishes: job.finishes,
+                needs_queued_row: worker.takes(job.store) && !is_swept,
+            });
+        }
+    }
+    let first_lock = scenario.locks().into_iter().next();
+    for store in &scenario.store {
+        if let Some(lock) = store.lock.as_deref().or(first_lock) {
+            let process = topology.process(&store.name).expect("the store has been added above");
+            topology.protects.push((process, lock.into()));
+        }
+    }
+    topology
+}
+
+fn host_spec(scenario: &Scenario, name: &str) -> HostSpec {
+    let mut spec = HostSpec::new(name);
+    if let Some(host) = scenario.host.iter().find(|host| host.name == name) {
+        spec.wall = Wall::from_micros(host.wall_offset.0);
+        spec.rate = Rate::from_ppm(host.drift_ppm);
+    }
+    spec
+}
+
+/// Resolves names of hosts, processes and groups to hosts. Returns `None` for "others".
+fn hosts_of<'a>(names: impl Iterator<Item = &'a str>, topology: &Topology) -> Option<Vec<HostId>> {
+    let mut hosts = Vec::new();
+    for name in names {
+        match group_by_name(name) {
+            Some(group) => hosts.extend(topology.group(group).map(|member| member.host)),
+            None if name == "others" => return None,
+            None => hosts.extend(topology.host(name)),
+        }
+    }
+    kernel::order::by_key(&mut hosts, |host| *host);
+    hosts.dedup();
+    Some(hosts)
+}
+
+fn others(topology: &Topology, but: &[HostId]) -> Vec<HostId> {
+    (0..topology.hosts.len() as u16).map(HostId).filter(|host| !but.contains(host)).collect()
+}
+
+/// Returns the group for a group word such as "workers".
+pub fn group_by_name(name: &str) -> Option<Group> {
+    match name {
+        "lock" => Some(Group::LockService),
+        "workers" => Some(Group::Workers),
+        "stores" => Some(Group::Stores),
+        _ => None,
+    }
+}
