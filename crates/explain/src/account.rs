@@ -8,9 +8,9 @@ use super::wait::Wait;
 
 pub struct Account<'a> {
     pub run: &'a Explainer<'a>,
-    pub(crate) rating: Rating,
+    pub rating: Rating,
     /// The causes, and what each fault did.
-    pub(crate) attribution: Attribution,
+    pub attribution: Attribution,
     pub steps: Vec<Step<'a>>,
     /// The time without work that the headline is about. Otherwise the longest one, if it is too long or its holder is blocked.
     pub(crate) wait: Option<Wait<'a>>,

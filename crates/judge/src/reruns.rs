@@ -18,6 +18,12 @@ pub struct Reruns {
     budget: u64,
 }
 
+impl Default for Reruns {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Reruns {
     pub fn new() -> Self {
         Self { budget: STEPS_MAX }

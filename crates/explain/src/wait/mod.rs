@@ -28,9 +28,9 @@ pub const MOMENT: Span = Span::from_millis(100);
 
 #[derive(Clone, Copy)]
 pub struct Part<'a> {
-    pub(crate) from: SimTime,
-    pub(crate) until: SimTime,
-    pub(crate) reason: Reason<'a>,
+    pub from: SimTime,
+    pub until: SimTime,
+    pub reason: Reason<'a>,
 }
 
 impl Part<'_> {

@@ -18,8 +18,8 @@ const MINOR_PERCENT: u64 = 10;
 
 #[derive(Clone, Copy)]
 pub struct WaitWords<'a> {
-    pub(crate) run: &'a Assessor<'a>,
-    pub(crate) idle: Idle<'a>,
+    pub run: &'a Assessor<'a>,
+    pub idle: Idle<'a>,
 }
 
 impl WaitWords<'_> {

@@ -3,7 +3,7 @@
 use document::model::{Expect, ExpectAssessment, ExpectVerdict, Scenario};
 use document::{Dur, Expected, Path, ScenarioKey, ValueChange};
 use explain::words::reasons::unsettled_reason;
-use judge::assessment::{Data, Tone, Unsettled};
+use judge::assessment::{Data, Tone};
 use judge::trial::Judged;
 use kernel::SimTime;
 
