@@ -47,7 +47,7 @@ pub use present::report::{code, compare};
 pub use present::run::{Run, Simulation, View, simulate};
 pub use present::view::ProcessView;
 pub use present::{focus, listing, report, series, system, why};
-pub use stories::chapters::{CHAPTERS, Chapter, ChapterCaption, ChapterMove, ChapterSequel, PAGE_CHAPTERS};
+pub use stories::chapters::{Chapter, ChapterCaption, ChapterMove, ChapterSequel, PAGE_CHAPTERS};
 pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};

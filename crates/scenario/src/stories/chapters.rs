@@ -77,9 +77,6 @@ const fn etcd(answer: &'static str) -> ChapterMove {
 /// The chapters of the page, in order. The list can grow at any position.
 pub const PAGE_CHAPTERS: &[Chapter] = &[PAUSE, EARLY_EXPIRY, LOST_TOKEN, RAFT_LOG, TWO_LEADERS];
 
-/// Four chapters, which stay as they are for the programs that read them. The page has the [`PAGE_CHAPTERS`].
-pub const CHAPTERS: &[Chapter] = &[PAUSE, CLOCK_SKEW, FAILOVER, TWO_LEADERS];
-
 const PAUSE: Chapter = Chapter {
     name: "pause",
     story: "double-charge",
@@ -105,7 +102,9 @@ const PAUSE: Chapter = Chapter {
 };
 
 const EARLY_EXPIRY: Chapter = Chapter {
+    name: "clock-skew",
     story: "early-expiry",
+    label: "Clock skew",
     original_label: "No fence",
     question: "Is a long lease enough, if A checks it before each charge?",
     answer: "No: Redis ends it by its own clock, which can jump.",
@@ -113,6 +112,8 @@ const EARLY_EXPIRY: Chapter = Chapter {
         fence("No, but the fence stops the stale charge, and needs no clock for that."),
         etcd("Against this jump it is: etcd's monotonic clock can drift, but does not jump."),
     ],
+    sequel: None,
+    goal: Some("clock"),
     replaces_fault: true,
     narration: &[
         caption(
@@ -123,11 +124,13 @@ const EARLY_EXPIRY: Chapter = Chapter {
         caption("By that clock the lease is over, and B gets the lock.", "Nobody tells A."),
         caption("B goes on with the job, with token 34.", ""),
     ],
-    ..CLOCK_SKEW
 };
 
 const LOST_TOKEN: Chapter = Chapter {
+    name: "failover",
     story: "lost-token",
+    label: "Failover",
+    original_label: "Redis",
     question: "Does the fence hold in a failover?",
     answer: "Not if the replica lacks A's token: B gets it again. The lag is exaggerated here.",
     moves: &[
@@ -139,6 +142,8 @@ const LOST_TOKEN: Chapter = Chapter {
         },
         etcd("With etcd, no token repeats: a majority stores each grant before it counts."),
     ],
+    sequel: None,
+    goal: Some("failover"),
     replaces_fault: true,
     narration: &[
         caption(
@@ -153,7 +158,6 @@ const LOST_TOKEN: Chapter = Chapter {
         caption("B shows the fence its token 33.", "The fence cannot tell B from A."),
         caption("B goes on with the job.", ""),
     ],
-    ..FAILOVER
 };
 
 const RAFT_LOG: Chapter = Chapter {
@@ -219,37 +223,6 @@ const TWO_LEADERS: Chapter = Chapter {
     ],
     sequel: Some(ChapterSequel { story: "stale-read", label: "See a stale read" }),
     goal: Some("repair"),
-    replaces_fault: false,
-    narration: &[],
-};
-
-const CLOCK_SKEW: Chapter = Chapter {
-    name: "clock-skew",
-    story: "clock-skew",
-    label: "Clock skew",
-    original_label: "Redis",
-    question: "Can a clock that jumps break a lock?",
-    answer: "Yes: the server's clock ends the lease early, and the worker checks only its own.",
-    moves: &[
-        fence("Yes, but the fence stops this write, because it compares tokens and needs no clock."),
-        etcd("Not this one: etcd times leases by a monotonic clock, which can drift but does not jump."),
-    ],
-    sequel: None,
-    goal: Some("clock"),
-    replaces_fault: false,
-    narration: &[],
-};
-
-const FAILOVER: Chapter = Chapter {
-    name: "failover",
-    story: "failover",
-    label: "Failover",
-    original_label: "Redis",
-    question: "Does a lock survive a failover?",
-    answer: "Not always: Redis does not wait for its replica, so a lagging replica repeats the token.",
-    moves: &[etcd("In etcd it does: a majority stores each grant, so the new leader knows it.")],
-    sequel: None,
-    goal: Some("failover"),
     replaces_fault: false,
     narration: &[],
 };

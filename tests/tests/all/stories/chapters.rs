@@ -2,7 +2,7 @@
 
 use fencepost_tests::{case, played};
 use scenario::focus::MarkSubject;
-use scenario::{CHAPTERS, Chapter, Colour, Move, PAGE_CHAPTERS, Run, Variant};
+use scenario::{Chapter, ChapterMove, Colour, Move, PAGE_CHAPTERS, Run, Variant};
 
 #[derive(Debug, PartialEq)]
 enum StaleWrite {
@@ -25,9 +25,11 @@ fn stale_write(run: &Run) -> StaleWrite {
     }
 }
 
-/// Returns the chapters of the page, and then those that only programs read.
-fn all_chapters() -> Vec<&'static Chapter> {
-    PAGE_CHAPTERS.iter().chain(CHAPTERS.iter().filter(|chapter| !PAGE_CHAPTERS.contains(chapter))).collect()
+/// Returns the story and the moves of each chapter, and then those of two stories with the same faults.
+fn stories_with_moves() -> Vec<(&'static str, Vec<&'static str>)> {
+    let moves = |chapter: &Chapter| chapter.moves.iter().map(|each| each.variant).collect();
+    let others = [("clock-skew", vec![ChapterMove::FENCED, "etcd"]), ("failover", vec!["etcd"])];
+    PAGE_CHAPTERS.iter().map(|chapter| (chapter.story, moves(chapter))).chain(others).collect()
 }
 
 #[test]
@@ -41,23 +43,22 @@ fn each_move_has_its_result() {
         &[Overwrites, Rejected, NotSent],
         &[Overwrites, NotSent],
     ];
-    assert_eq!((CHAPTERS.len(), all_chapters().len()), (4, promised.len()));
-    for (chapter, promised) in all_chapters().into_iter().zip(promised) {
-        let variants = [None].into_iter().chain(chapter.moves.iter().map(|each| Some(each.variant)));
-        let results: Vec<_> =
-            variants.map(|variant| stale_write(&played(chapter.story, variant, &[]))).collect();
-        assert_eq!(results, promised, "{}", chapter.story);
+    assert_eq!(stories_with_moves().len(), promised.len());
+    for ((story, moves), promised) in stories_with_moves().into_iter().zip(promised) {
+        let variants = [None].into_iter().chain(moves.into_iter().map(Some));
+        let results: Vec<_> = variants.map(|variant| stale_write(&played(story, variant, &[]))).collect();
+        assert_eq!(results, promised, "{story}");
     }
 }
 
 #[test]
 fn each_chapter_has_one_fault_that_can_be_dragged_away() {
-    for (chapter, harmless) in
-        all_chapters().into_iter().zip(["18.5s", "19s", "19.5s", "9s", "1.9s", "9s", "4s"])
+    for ((story, _), harmless) in
+        stories_with_moves().into_iter().zip(["18.5s", "19s", "19.5s", "9s", "1.9s", "9s", "4s"])
     {
-        assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
-        let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
-        assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
+        assert_eq!(played(story, None, &[]).topology.faults.len(), 1, "{story}");
+        let dragged = played(story, None, &[("fault.0.at", harmless)]);
+        assert_eq!(stale_write(&dragged), NotSent, "{story}");
     }
 }
 
@@ -85,19 +86,21 @@ fn a_narration_has_a_caption_for_each_step() {
 
 #[test]
 fn the_switch_makes_the_move_to_the_fence() {
-    for chapter in all_chapters() {
-        let Some(fence) = chapter.moves.iter().find(|each| each.is_fence()) else { continue };
-        let mut document = case(chapter.story, None).document;
+    for (story, moves) in stories_with_moves() {
+        if !moves.contains(&ChapterMove::FENCED) {
+            continue;
+        }
+        let mut document = case(story, None).document;
         let switch = document.fence_switch().unwrap();
         document.switch(&switch.path, &switch.value).unwrap();
         let switched = scenario::simulate(&document.scenario().unwrap());
-        assert_eq!(switched.verdict, played(chapter.story, Some(fence.variant), &[]).verdict);
+        assert_eq!(switched.verdict, played(story, Some(ChapterMove::FENCED), &[]).verdict);
     }
 }
 
 #[test]
 fn the_next_move_follows_the_variant_and_the_switch() {
-    let leaders = CHAPTERS[3];
+    let leaders = PAGE_CHAPTERS[4];
     for (variant, is_fence_on, next) in [
         (None, false, Some("fenced")),
         (None, true, Some("lease")),
@@ -142,14 +145,14 @@ fn the_failover_hits_the_leader_of_both_services() {
 
 #[test]
 fn every_move_keeps_the_edits_and_replaces_the_previous_move() {
-    for chapter in all_chapters() {
-        let second = case(chapter.story, None).document.get("worker.1.name").unwrap();
+    for (story, _) in stories_with_moves() {
+        let second = case(story, None).document.get("worker.1.name").unwrap();
         let pause =
             format!("+ fault = {{ id = 'own', kind = 'pause', on = '{second}', at = '1s', for = '1s' }}");
         let pause = pause.parse().unwrap();
-        let variants = Variant::all(&case(chapter.story, None).document);
+        let variants = Variant::all(&case(story, None).document);
         let edited = |variant: &Variant| {
-            let mut document = case(chapter.story, variant.name.as_deref()).document;
+            let mut document = case(story, variant.name.as_deref()).document;
             document.apply(&pause).unwrap();
             document.set("lock.ttl", "7s").unwrap();
             document
@@ -164,8 +167,7 @@ fn every_move_keeps_the_edits_and_replaces_the_previous_move() {
                 assert_eq!(
                     (got.lock, got.store, got.worker, got.fault),
                     (wanted.lock, wanted.store, wanted.worker, wanted.fault),
-                    "{} from {:?} to {:?}",
-                    chapter.story,
+                    "{story} from {:?} to {:?}",
                     from.name,
                     to.name
                 );
@@ -189,15 +191,14 @@ fn a_move_names_the_edits_that_it_cannot_keep() {
 
 #[test]
 fn no_answer_is_confirmed_without_the_fault() {
-    for chapter in all_chapters() {
-        for variant in Variant::all(&case(chapter.story, None).document) {
+    for (story, _) in stories_with_moves() {
+        for variant in Variant::all(&case(story, None).document) {
             let name = variant.name.as_deref();
-            assert!(variant.is_confirmed_by(&played(chapter.story, name, &[])));
+            assert!(variant.is_confirmed_by(&played(story, name, &[])));
             if variant.has_faults() {
-                let first =
-                    format!("fault.{}.enabled", played(chapter.story, name, &[]).topology.faults[0].id);
-                let calm = played(chapter.story, name, &[(&first, "false")]);
-                assert!(!variant.is_confirmed_by(&calm), "{} {name:?}", chapter.story);
+                let first = format!("fault.{}.enabled", played(story, name, &[]).topology.faults[0].id);
+                let calm = played(story, name, &[(&first, "false")]);
+                assert!(!variant.is_confirmed_by(&calm), "{story} {name:?}");
             }
         }
     }

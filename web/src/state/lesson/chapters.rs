@@ -2,14 +2,17 @@
 //! and its step is 1 if it has led to the playground.
 
 use leptos::prelude::*;
-use scenario::{CHAPTERS, Chapter, PAGE_CHAPTERS};
+use scenario::{Chapter, PAGE_CHAPTERS};
 
 use super::progress::{LessonProgress, SavedProgress};
 use super::{Answer, Lesson};
 
-/// The one line of earlier releases. It has an answer for each position in [`CHAPTERS`], and its step is the number of the
+/// The one line of earlier releases. It has an answer for each position in [`POSITIONS`], and its step is the number of the
 /// chapter that has led to the playground, or 0.
 const BY_POSITION: &str = "chapters";
+
+/// Names of the chapters in the line [`BY_POSITION`]. Browsers hold this order.
+const POSITIONS: [&str; 4] = ["pause", "clock-skew", "failover", "two-leaders"];
 
 /// The step of the chapter that has led to the playground.
 const LEADING: usize = 1;
@@ -24,7 +27,7 @@ impl SavedProgress {
         let earlier = self.of(BY_POSITION);
         self.forget(BY_POSITION);
         self.change_chapters(&|chapter, progress| {
-            let Some(position) = CHAPTERS.iter().position(|released| released.name == chapter.name) else {
+            let Some(position) = POSITIONS.iter().position(|name| *name == chapter.name) else {
                 return;
             };
             if let Some(answer) = earlier.answer_to(position) {
