@@ -124,7 +124,7 @@ export interface Goals {
   takeover?: string;
 }
 
-/** A log or settings: a text, its bytes, or a stream of either. */
+/** A log or settings: a text, its bytes in UTF-8, or a stream of either. */
 export type ImportInput = string | Uint8Array | AsyncIterable<string | Uint8Array> | WebStream;
 
 /** A `ReadableStream`, such as `file.stream()`. This type needs neither the library `dom` nor Node's types. */

@@ -52,11 +52,12 @@ async function* partsOfWebStream(stream) {
   }
 }
 
-function feed(reader, part) {
+function feed(reader, decoder, part) {
   if (!isPart(part)) throw new TypeError("a stream must consist of strings or Uint8Arrays");
   const bytes = typeof part === "string" ? new TextEncoder().encode(part) : part;
   for (let from = 0; from < bytes.length; from += PART_BYTES) {
-    checked(() => reader.feed(bytes.subarray(from, from + PART_BYTES)));
+    const text = decoder.decode(bytes.subarray(from, from + PART_BYTES), { stream: true });
+    checked(() => reader.feed(text));
   }
 }
 
@@ -92,7 +93,8 @@ export function core(files) {
     try {
       for (const [name, input] of named) {
         reader.begin(name);
-        for await (const part of partsOf(input)) feed(reader, part);
+        const decoder = new TextDecoder();
+        for await (const part of partsOf(input)) feed(reader, decoder, part);
       }
       return JSON.parse(checked(() => reader.finish()));
     } finally {

@@ -6,5 +6,5 @@ export function draw_block(text: string, file: string | undefined, app: string |
 export function draw_document(document: string, options: string, isSvg: boolean): string;
 export function hint(word: string, known: string): string | undefined;
 export function lint(document: string): string;
-export function is_scenario_file(name: string, bytes: Uint8Array): boolean;
+export function is_scenario_file(name: string, text: string): boolean;
 export function without_comments(text: string): string;

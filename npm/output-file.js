@@ -58,7 +58,7 @@ function refuseProtected(file, input) {
     return found && `${found.dev}:${found.ino}`;
   };
   if (input !== undefined && identity(input) === identity(file)) throw new Error(`it is an input of this command; ${ADVICE}`);
-  if (isScenarioFile(file, fs.readFileSync(file))) throw new Error(`it contains a scenario; ${ADVICE}`);
+  if (isScenarioFile(file, fs.readFileSync(file, "utf8"))) throw new Error(`it contains a scenario; ${ADVICE}`);
 }
 
 /** @type {(target: string, text: string) => void} */

@@ -52,10 +52,10 @@ export function withoutComments(document) {
 }
 
 /** Returns true if a file has a scenario, valid or not. */
-/** @type {(name: string, bytes: Uint8Array) => boolean} */
-export function isScenarioFile(name, bytes) {
+/** @type {(name: string, text: string) => boolean} */
+export function isScenarioFile(name, text) {
   load();
-  return headless.is_scenario_file(name, bytes);
+  return headless.is_scenario_file(name, text);
 }
 
 /** Returns an error for an unknown word, with the nearest known one. */

@@ -7,14 +7,14 @@ export async function fetchScenario(address, bytesMax) {
     throw new Error("the file cannot be loaded; its server is unreachable, or this page may not read it");
   });
   if (!response.ok) throw new Error(`the file cannot be loaded (HTTP ${response.status})`);
-  const text = decode(await readAtMost(response, bytesMax));
+  const text = await textOf(await readAtMost(response, bytesMax));
   if (text.trim() === "") throw new Error("the file is empty");
   // For a missing file, some servers send an HTML page with status 200.
   if (/^\s*<(!doctype html|html)/i.test(text)) throw new Error("the server sent a web page instead of the file");
   return text;
 }
 
-/** @type {(response: Response, bytesMax: number) => Promise<Uint8Array>} */
+/** @type {(response: Response, bytesMax: number) => Promise<Blob>} */
 async function readAtMost({ body }, bytesMax) {
   const bytes = new Uint8Array(bytesMax);
   let length = 0;
@@ -27,18 +27,19 @@ async function readAtMost({ body }, bytesMax) {
       },
     }),
   );
-  return bytes.subarray(0, length);
+  return new Blob([bytes.subarray(0, length)]);
 }
 
-/** @type {(bytes: Uint8Array) => string} */
-function decode(bytes) {
-  const [first, second] = bytes;
-  let encoding = "utf-8";
-  if (first === 0xff && second === 0xfe) encoding = "utf-16le";
-  if (first === 0xfe && second === 0xff) encoding = "utf-16be";
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new Error("the file is not text in UTF-8");
-  }
+/** Unlike `file.text()`, a `FileReader` also reads UTF-16 with a byte order mark. */
+/** @type {(file: Blob) => Promise<string>} */
+async function textOf(file) {
+  const reader = new FileReader();
+  await new Promise((resolve) => {
+    reader.onloadend = resolve;
+    reader.readAsText(file);
+  });
+  const text = String(reader.result ?? "");
+  // The reader reports no invalid bytes, but their replacements are longer. A valid file can contain U+FFFD, too.
+  if (text.includes("\ufffd") && new Blob([text]).size > file.size) throw new Error("the file is not text in UTF-8");
+  return text;
 }

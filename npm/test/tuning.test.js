@@ -22,6 +22,12 @@ test("`importLogs` reads texts, bytes and streams like the command line", async 
   }
 });
 
+test("`importLogs` replaces an invalid byte, and refuses another encoding", async () => {
+  const damaged = Buffer.concat([Buffer.from(log), Buffer.from([0xff])]);
+  assert.equal((await importLogs(damaged)).document, (await importLogs(log)).document);
+  await assert.rejects(importLogs(Buffer.from(`\ufeff${log}`, "utf16le")), /not text in UTF-8/);
+});
+
 /** Returns a `ReadableStream` that is not iterable, as in Safari 26. */
 const oldWebStream = (source) => Object.assign(new ReadableStream(source), { [Symbol.asyncIterator]: undefined });
 

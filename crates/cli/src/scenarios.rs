@@ -6,7 +6,8 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, anyhow, bail};
-use document::{Document, Problems, Value, decode, hint, limits};
+use document::{Document, Problems, Value, hint, limits};
+use files::decode;
 use scenario::recording;
 
 use crate::args::{ScenarioArgs, Setting};
@@ -202,9 +203,11 @@ fn is_input_of_import(name: &str, bytes: &[u8]) -> bool {
     const SIGNS_OF_SCENARIO: [&str; 4] = ["[[worker]]", "[lock]", "acquire =", "\"acquire\":"];
     let has_extension =
         |wanted: &str| Path::new(name).extension().is_some_and(|own| own.eq_ignore_ascii_case(wanted));
-    let text = String::from_utf8_lossy(bytes);
-    let is_scenario = has_extension("toml") || SIGNS_OF_SCENARIO.iter().any(|sign| text.contains(sign));
-    has_extension("log") || (!is_scenario && import::import(&text).is_ok())
+    let text = decode(bytes);
+    let has_sign = |sign: &&str| text.as_ref().is_ok_and(|text| text.contains(sign));
+    let is_scenario = has_extension("toml") || SIGNS_OF_SCENARIO.iter().any(has_sign);
+    let mut reader = import::Reader::new();
+    has_extension("log") || (!is_scenario && reader.feed(bytes).and_then(|()| reader.finish()).is_ok())
 }
 
 fn parse_document(name: String, bytes: &[u8]) -> Result<NamedDocument> {

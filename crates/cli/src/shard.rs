@@ -7,7 +7,7 @@ use std::path::Path;
 use std::str::FromStr;
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use document::{Document, decode, without_comments};
+use document::{Document, without_comments};
 use explore::{OddsSearch, Vary};
 use serde_json::{Value, json};
 
@@ -96,7 +96,7 @@ impl Piece {
     fn read(path: &Path) -> Result<Self> {
         let name = path.display().to_string();
         let bytes = fs::read(path).map_err(|error| anyhow!("cannot read {name}: {error}"))?;
-        let text = decode(&bytes).map_err(|problem| damaged(&name, problem.message))?;
+        let text = files::decode(&bytes).map_err(|error| damaged(&name, error))?;
         let mut value: Value = match serde_json::from_str(&text) {
             Ok(value) => value,
             Err(error) if error.is_eof() => return Err(damaged(&name, "the file is empty or cut off")),

@@ -5,19 +5,12 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use document::Document;
-use files::{OutputFile, Protected};
+use files::{OutputFile, Protected, decode, encode_like};
 
 use crate::CommandOutcome;
 use crate::args::UpgradeArgs;
 use crate::output::{print, print_error};
 use crate::scenarios::{Candidate, Content, all, problems_error};
-
-/// UTF-8, and UTF-16 in both byte orders.
-const ENCODINGS: [fn(&str) -> Vec<u8>; 3] = [
-    |text| text.as_bytes().to_vec(),
-    |text| text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-    |text| text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-];
 
 pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<CommandOutcome> {
     let mut outcome = CommandOutcome::Done;
@@ -68,9 +61,6 @@ fn upgrade_file(name: &str, document: &Document) -> Result<bool> {
 fn with_new_text(path: &Path, old: &str, new: &str) -> Result<Vec<u8>> {
     ensure!(fs::metadata(path)?.is_file(), "it is not a regular file");
     let bytes = fs::read(path)?;
-    let encoded = ENCODINGS.iter().find_map(|encode| {
-        let byte_order_mark = bytes.strip_suffix(encode(old).as_slice())?;
-        Some([byte_order_mark, &encode(new)].concat())
-    });
-    encoded.context("the file has changed since it was read")
+    ensure!(decode(&bytes)? == old, "the file has changed since it was read");
+    Ok(encode_like(&bytes, new))
 }

@@ -51,7 +51,6 @@ pub use format::base::nearest::{hint, nearest};
 pub use format::base::path::*;
 pub use format::base::problem::{Problem, Problems};
 pub use format::syntax::comments::without_comments;
-pub use format::syntax::decode::decode;
 pub use format::syntax::recognize::is_scenario_file;
 pub use format::syntax::value::{Table, Value};
 pub use format::values::anchor;

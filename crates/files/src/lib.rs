@@ -1,10 +1,11 @@
-//! Writes the output files of the commands.
+//! Decodes the input files of the commands, and writes their output files.
 //!
 //! A command creates an [`OutputFile`] before its work, so that it refuses a wrong path at once, and writes it afterwards.
 //! `npm/output-file.js` has the same rules for the command of the npm package.
 #![warn(missing_docs)]
 
 mod protected;
+mod text;
 
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write as _};
@@ -14,6 +15,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use tempfile::NamedTempFile;
 
 pub use crate::protected::Protected;
+pub use crate::text::{decode, encode_like};
 
 /// Most symbolic links that lead to a file, as on Linux.
 const LINKS_MAX: usize = 40;

@@ -7,6 +7,7 @@ use std::path::Path;
 use anyhow::{Result, ensure};
 use document::is_scenario_file;
 use document::limits::FILE_BYTES_MAX;
+use encoding_rs::UTF_8;
 
 /// The files that an output must not replace: the inputs of the command, and all scenarios.
 pub struct Protected<'a> {
@@ -42,10 +43,11 @@ impl<'a> Protected<'a> {
         ensure!(!self.inputs.iter().any(is_same), "it is an input of this command; {ADVICE}");
         let mut bytes = Vec::new();
         File::open(file)?.take(FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+        let (text, _, is_damaged) = UTF_8.decode(&bytes);
         let is_earlier_result =
-            || self.is_earlier_result.is_some_and(|is_result| str::from_utf8(&bytes).is_ok_and(is_result));
+            || !is_damaged && self.is_earlier_result.is_some_and(|is_result| is_result(&text));
         ensure!(
-            !is_scenario_file(&file.to_string_lossy(), &bytes) || is_earlier_result(),
+            !is_scenario_file(&file.to_string_lossy(), &text) || is_earlier_result(),
             "it contains a scenario; {ADVICE}"
         );
         Ok(())

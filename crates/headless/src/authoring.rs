@@ -64,8 +64,8 @@ pub fn without_comments(text: &str) -> String {
 
 /// Returns true if a file has a scenario, valid or not.
 #[wasm_bindgen]
-pub fn is_scenario_file(name: &str, bytes: &[u8]) -> bool {
-    document::is_scenario_file(name, bytes)
+pub fn is_scenario_file(name: &str, text: &str) -> bool {
+    document::is_scenario_file(name, text)
 }
 
 /// Returns advice for an unknown word. `known` has a word on each line.

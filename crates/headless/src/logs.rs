@@ -22,12 +22,12 @@ impl LogReader {
         self.0.begin(name);
     }
 
-    /// Reads the next bytes of the current input.
+    /// Reads the next text of the current input.
     ///
     /// # Errors
     /// As in [`run`](crate::run).
-    pub fn feed(&mut self, bytes: &[u8]) -> Result<(), String> {
-        self.0.feed(bytes).map_err(|error| as_problems(&error))
+    pub fn feed(&mut self, text: &str) -> Result<(), String> {
+        self.0.feed_text(text).map_err(|error| as_problems(&error))
     }
 
     /// Returns the report, and leaves the reader empty.

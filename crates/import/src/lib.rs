@@ -1,6 +1,6 @@
 //! Turns logs and settings into a scenario.
 //!
-//! A [`Reader`] takes the bytes of one or several inputs in chunks, and keeps only the events that concern
+//! A [`Reader`] takes the bytes or the text of one or several inputs in chunks, and keeps only the events that concern
 //! the lock (`read`, `formats`). [`Reader::finish`] puts them on one clock and assigns them to parties
 //! (`history`). It then derives settings and a fault, and simulates them to compare the result with the log
 //! (`model`).
@@ -41,10 +41,10 @@ pub const FORMATS: [&str; 7] = [
 /// Imports one text.
 ///
 /// # Errors
-/// As [`Reader::feed`] and [`Reader::finish`].
+/// As [`Reader::feed_text`] and [`Reader::finish`].
 pub fn import(text: &str) -> Result<Import, Error> {
     let mut reader = Reader::new();
-    reader.feed(text.as_bytes())?;
+    reader.feed_text(text)?;
     reader.finish()
 }
 

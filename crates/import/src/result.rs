@@ -285,8 +285,8 @@ impl fmt::Display for Assumed {
 pub enum Error {
     /// The inputs are larger than [`BYTES_MAX`].
     TooLarge,
-    /// An input is compressed, an archive, or in UTF-32.
-    NotText,
+    /// The input with this name is compressed, an archive, or in an encoding that is not read.
+    NotText(String),
     /// No input has one of the [`FORMATS`].
     Unknown,
     /// The inputs are about a product whose text is not read, but which has this preset.
@@ -305,7 +305,7 @@ impl fmt::Display for Error {
                 "the input is larger than {} GiB: cut the logs to the time of the incident",
                 BYTES_MAX >> 30
             ),
-            Self::NotText => f.write_str("the input is not text in UTF-8 or UTF-16: unpack or convert it"),
+            Self::NotText(name) => write!(f, "cannot read {name}, which is not text in UTF-8: unpack or convert it"),
             Self::Unknown => {
                 write!(f, "found no lock events and no settings. Known formats:\n- {}", FORMATS.join("\n- "))
             }

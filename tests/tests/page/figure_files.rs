@@ -2,10 +2,11 @@
 
 use crate::driver::in_browser;
 use crate::embeds::{go, html, shows_run_of, text_in};
+use crate::importing::utf16;
 
 /// Adds a file to the built example, and returns its address.
-pub(crate) fn file(name: &str, text: &str) -> String {
-    std::fs::write(html().root.join(name), text).unwrap();
+pub(crate) fn file(name: &str, content: impl AsRef<[u8]>) -> String {
+    std::fs::write(html().root.join(name), content).unwrap();
     name.to_owned()
 }
 
@@ -29,9 +30,10 @@ fn a_figure_loads_a_file_or_names_it_in_its_error() {
         for (address, cause) in [
             ("missing.toml".to_owned(), "404"),
             ("index.html".to_owned(), "web page"),
-            (file("large.toml", &" ".repeat(document::limits::TEXT_BYTES_MAX + 1)), "256 KiB"),
+            (file("large.toml", " ".repeat(document::limits::TEXT_BYTES_MAX + 1)), "256 KiB"),
             (file("invalid.toml", "version = 1\nduration = \n"), "line 2"),
             (file("empty.toml", ""), "empty"),
+            (file("latin.toml", b"# \xe9\n"), "not text in UTF-8"),
         ] {
             load(&address).await;
             page.wait_for(&address, &true, async || text_in(&page, 0, ".note").await.contains(&address))
@@ -39,8 +41,10 @@ fn a_figure_loads_a_file_or_names_it_in_its_error() {
             let note = text_in(&page, 0, ".note").await;
             assert!(note.contains(cause) && !note.contains("link"), "{note}");
         }
-        load(&file("windows.toml", &format!("\u{feff}{}", text_of("failover").replace('\n', "\r\n")))).await;
+        load(&file("windows.toml", format!("\u{feff}{}", text_of("failover").replace('\n', "\r\n")))).await;
         shows_run_of(&page, 0, "failover", None, &[]).await;
+        load(&file("powershell.toml", utf16(text_of("clock-skew")))).await;
+        shows_run_of(&page, 0, "clock-skew", None, &[]).await;
         // The browser reports the missing file, too.
         page.console_errors().await;
     });

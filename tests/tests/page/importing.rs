@@ -22,21 +22,27 @@ pub(crate) async fn paste(page: &Page, css: &str, text: &str) -> bool {
     page.run(script, vec![css.into(), text.into()]).await == true
 }
 
-async fn drop_file(page: &Page, text: &str) {
+/// Encodes a text as Windows PowerShell does.
+pub(crate) fn utf16(text: &str) -> Vec<u8> {
+    format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
+}
+
+async fn drop_file(page: &Page, bytes: &[u8]) {
     let script = "const dataTransfer = new DataTransfer();
-        dataTransfer.items.add(new File([arguments[0]], 'dropped'));
+        dataTransfer.items.add(new File([new Uint8Array(arguments[0])], 'dropped'));
         document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))";
-    page.run(script, vec![text.into()]).await;
+    page.run(script, vec![bytes.into()]).await;
 }
 
 journey! {
     text_and_files_are_imported:
     other_text_is_a_scenario_or_gets_the_list_of_formats,
     a_dropped_log_is_marked_and_its_assumptions_can_be_changed,
+    utf_16_is_read_and_an_invalid_byte_stops_only_a_scenario,
 }
 
 async fn a_dropped_log_is_marked_and_its_assumptions_can_be_changed(page: &Page) {
-    drop_file(page, LOG).await;
+    drop_file(page, LOG.as_bytes()).await;
     page.shown(
         "the answer",
         "return document.querySelector('#import-said')?.textContent.includes('14:03:22')",
@@ -71,6 +77,26 @@ async fn other_text_is_a_scenario_or_gets_the_list_of_formats(page: &Page) {
     assert!(page.text("#import-formats").await.contains("Patroni"));
     page.shows_run_of("billing", None, &[]).await;
     assert!(paste(page, "#import-text", LOG).await, "a field takes the text itself");
-    drop_file(page, case("redis", None).document.text()).await;
+    drop_file(page, case("redis", None).document.text().as_bytes()).await;
     page.shows_run_of("redis", None, &[]).await;
+}
+
+async fn utf_16_is_read_and_an_invalid_byte_stops_only_a_scenario(page: &Page) {
+    let scenario = case("failover", None).document;
+    for log in [utf16(LOG), [LOG.as_bytes(), b"\xe9"].concat()] {
+        drop_file(page, &log).await;
+        page.shown(
+            "the log",
+            "return document.querySelector('#import-said')?.textContent.includes('14:03:22')",
+        )
+        .await;
+        drop_file(page, &utf16(scenario.text())).await;
+        page.shows_run_of("failover", None, &[]).await;
+    }
+    drop_file(page, &[b"# \xe9\n", scenario.text().as_bytes()].concat()).await;
+    page.shown(
+        "the error",
+        "return document.querySelector('#document-problems')?.textContent.includes('invalid UTF-8')",
+    )
+    .await;
 }

@@ -1,10 +1,10 @@
 //! Checks the expectations of a document, of its variants and of its lesson.
 
-use document::{Document, decode};
+use document::Document;
 
 pub(super) fn check(name: &str, bytes: &[u8]) {
-    let text = decode(bytes).unwrap_or_else(|problem| panic!("{name}, {problem}"));
-    let document = Document::parse(&text).unwrap_or_else(|problems| panic!("{name}, {problems}"));
+    let text = str::from_utf8(bytes).unwrap_or_else(|problem| panic!("{name}, {problem}"));
+    let document = Document::parse(text).unwrap_or_else(|problems| panic!("{name}, {problems}"));
     let cases = scenario::check::cases(&document).unwrap_or_else(|invalid| {
         let (variant, problems) = &invalid[0];
         panic!("{name}, {}: {problems}", variant.as_deref().unwrap_or("as written"))

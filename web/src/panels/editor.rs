@@ -6,12 +6,12 @@ use leptos::ev::{Event, FocusEvent, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use wasm_bindgen_futures::JsFuture;
 
 use crate::panels::export::file_name;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::download;
+use crate::ui::file_text::FileText;
 use crate::ui::signal::effect;
 
 /// Keeps the editor open while a file has never been valid: the other tabs would describe a scenario that is not the user's.
@@ -69,8 +69,8 @@ pub(super) fn Editor() -> impl IntoView {
         let input: web_sys::HtmlInputElement = event_target(&event);
         let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
         spawn_local(async move {
-            if let Ok(buffer) = JsFuture::from(file.array_buffer()).await {
-                session.open_file(&js_sys::Uint8Array::new(&buffer).to_vec());
+            if let Some(file) = FileText::of(&file).await {
+                session.open_file(file);
             }
             input.set_value("");
         });

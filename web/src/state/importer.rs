@@ -1,26 +1,29 @@
 //! Reads logs, settings and scenario documents that the user pastes, drops or chooses. Their lines are only shown:
 //! the session gets the scenario that the reader derives.
 
+use document::Document;
 use document::limits::FILE_BYTES_MAX;
 use document::text::capitalised;
-use document::{Document, decode};
 use import::{BYTES_MAX, Error, Import, Reader};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use scenario::link::Link;
 use timeline::svg::link_in;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, FileList};
+use web_sys::{Blob, FileList, TextDecodeOptions, TextDecoder};
 
 use crate::state::sentences::in_page_words;
 use crate::state::session::{OpenRequest, Session};
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::download::blob;
+use crate::ui::file_text::{FileText, in_utf8};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Bytes that are read at once. The page answers the user between two such parts.
 const PART_BYTES: u64 = 1 << 18;
+/// Largest input that can be in UTF-16. The browser's reader, which knows that encoding, holds the whole text in memory.
+const UTF16_BYTES_MAX: u64 = 1 << 27;
 
 /// A file or a text, with its name.
 type Input = (String, Blob);
@@ -62,7 +65,7 @@ impl From<Error> for Failure {
 }
 
 enum Content {
-    Scenario(String),
+    Scenario(FileText),
     /// The link in an exported picture.
     Link(OpenRequest),
     Import(Import),
@@ -140,37 +143,39 @@ impl Importer {
         if total > BYTES_MAX {
             return Err(Error::TooLarge.into());
         }
-        if let [only] = inputs
-            && let Some(link) = link_in_picture(&part(only, 0, PART_BYTES).await?)
-        {
-            return link.map(Content::Link);
-        }
-        if let [only] = inputs
-            && total <= FILE_BYTES_MAX as u64
-            && let Some(text) = scenario_in(&part(only, 0, total).await?)
-        {
-            return Ok(Content::Scenario(text));
+        if let [(name, blob)] = inputs {
+            let start = part(blob, 0, FILE_BYTES_MAX as u64).ok_or_else(|| unreadable(name))?;
+            let file = FileText::of(&start).await.ok_or_else(|| unreadable(name))?;
+            if let Some(link) = link_in_picture(&file.text) {
+                return link.map(Content::Link);
+            }
+            if total <= FILE_BYTES_MAX as u64 && is_scenario(&file.text) {
+                return Ok(Content::Scenario(file));
+            }
         }
         let (mut reader, mut done) = (Reader::quoting(), 0);
-        for input in inputs {
-            reader.begin(&input.0);
-            for from in (0..size(input)).step_by(PART_BYTES as usize) {
-                let bytes = part(input, from, from + PART_BYTES).await?;
+        for input @ (name, blob) in inputs {
+            reader.begin(name);
+            let utf8 = if size(input) <= UTF16_BYTES_MAX { in_utf8(blob).await } else { Some(blob.clone()) };
+            let (utf8, decoder) = utf8.zip(TextDecoder::new().ok()).ok_or_else(|| unreadable(name))?;
+            let length = utf8.size() as u64;
+            for from in (0..length).step_by(PART_BYTES as usize) {
+                let text = next_text(&decoder, &utf8, from).await.ok_or_else(|| unreadable(name))?;
                 if self.reading.get_value() != reading {
                     return Ok(Content::Cancelled);
                 }
-                reader.feed(&bytes)?;
-                done += bytes.len() as u64;
-                self.progress.set_if_changed(Some(done * 100 / total));
+                reader.feed_text(&text)?;
+                self.progress.set_if_changed(Some((done + size(input) * from / length) * 100 / total));
             }
+            done += size(input);
         }
         Ok(Content::Import(reader.finish()?))
     }
 
     fn show(self, read: Result<Content, Failure>) {
         match read {
-            Ok(Content::Scenario(text)) => {
-                let is_valid = self.session.open_new(&text);
+            Ok(Content::Scenario(file)) => {
+                let is_valid = self.session.open_file(file);
                 self.session.notice.set(Some("Scenario opened.".to_owned()));
                 self.tabs.show(if is_valid { Tab::Now } else { Tab::Editor });
             }
@@ -191,28 +196,33 @@ impl Importer {
     }
 }
 
-async fn part((name, blob): &Input, from: u64, until: u64) -> Result<Vec<u8>, Failure> {
-    let unreadable =
-        |_| Failure::Other(format!("The browser cannot read {name}. It may be a folder, or have changed."));
-    let part = blob.slice_with_f64_and_f64(from as f64, until as f64).map_err(unreadable)?;
-    let buffer = JsFuture::from(part.array_buffer()).await.map_err(unreadable)?;
-    Ok(js_sys::Uint8Array::new(&buffer).to_vec())
+fn unreadable(name: &str) -> Failure {
+    Failure::Other(format!("The browser cannot read {name}. It may be a folder, or have changed."))
+}
+
+fn part(blob: &Blob, from: u64, length: u64) -> Option<Blob> {
+    blob.slice_with_f64_and_f64(from as f64, (from + length) as f64).ok()
+}
+
+/// Decodes a part of a blob in UTF-8. The decoder keeps an incomplete character for the next part.
+async fn next_text(decoder: &TextDecoder, blob: &Blob, from: u64) -> Option<String> {
+    let buffer = JsFuture::from(part(blob, from, PART_BYTES)?.array_buffer()).await.ok()?;
+    let options = TextDecodeOptions::new();
+    options.set_stream(true);
+    decoder.decode_with_buffer_source_and_options(&buffer.into(), &options).ok()
 }
 
 /// Returns the scenario in the beginning of an SVG file; `None` for other text.
-fn link_in_picture(bytes: &[u8]) -> Option<Result<OpenRequest, Failure>> {
-    let text = String::from_utf8_lossy(bytes);
-    let is_picture =
-        text.trim_start_matches('\u{feff}').trim_start().starts_with('<') && text.contains("<svg");
-    let link = link_in(&text).ok_or_else(|| "this picture carries no scenario".to_owned());
+fn link_in_picture(text: &str) -> Option<Result<OpenRequest, Failure>> {
+    let is_picture = text.trim_start().starts_with('<') && text.contains("<svg");
+    let link = link_in(text).ok_or_else(|| "this picture carries no scenario".to_owned());
     let opened = is_picture.then(|| OpenRequest::of(&Link::parse(&link?)?))?;
     Some(opened.map_err(|why| Failure::Other(format!("{}.", capitalised(&why)))))
 }
 
-/// Returns the text of a scenario document, valid or not; `None` for other text.
-fn scenario_in(bytes: &[u8]) -> Option<String> {
-    let text = decode(bytes).ok()?;
-    let document = Document::parse(&text);
+/// Returns true for a scenario document, valid or not.
+fn is_scenario(text: &str) -> bool {
+    let document = Document::parse(text);
     let has_sections = document
         .as_ref()
         .is_ok_and(|document| ["lock", "worker"].iter().all(|key| document.at(key).is_some()));
@@ -222,7 +232,7 @@ fn scenario_in(bytes: &[u8]) -> Option<String> {
         && text.trim_start().starts_with('{')
         && ["\"version\":", "\"lock\":", "\"worker\":"].iter().all(|key| text.contains(key));
     let is_valid = || document.is_ok_and(|document| document.scenario().is_ok());
-    (has_sections || has_header || is_broken_json || is_valid()).then_some(text)
+    has_sections || has_header || is_broken_json || is_valid()
 }
 
 #[cfg(test)]
@@ -232,11 +242,11 @@ mod tests {
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_scenario_is_told_from_other_text() {
         let text = scenario::stories()[0].text;
-        assert!(scenario_in(text.as_bytes()) == Some(text.to_owned()));
+        assert!(is_scenario(text));
         let json = r#"{"version": 1, "lock": {"kind": "redis"} "worker": []}"#.to_owned();
         for invalid in [format!("{text}\n= 1"), text.replace("[[worker]]", "[[wroker]]"), json] {
-            assert!(scenario_in(invalid.as_bytes()) == Some(invalid));
+            assert!(is_scenario(&invalid));
         }
-        assert!(scenario_in(br#"{"kind": "Lease", "spec": {}}"#).is_none());
+        assert!(!is_scenario(r#"{"kind": "Lease", "spec": {}}"#));
     }
 }

@@ -7,6 +7,7 @@ pub(crate) mod colours;
 pub(crate) mod dialog;
 pub(crate) mod double_click;
 pub(crate) mod download;
+pub(crate) mod file_text;
 pub(crate) mod flow;
 pub(crate) mod focus;
 pub(crate) mod format;

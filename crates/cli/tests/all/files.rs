@@ -35,13 +35,12 @@ fn utf16(text: &str, order: fn(u16) -> [u8; 2]) -> Vec<u8> {
 }
 
 #[test]
-fn utf_16_is_read() {
+fn utf_16_is_read_after_a_byte_order_mark() {
     let text = JOB.replace("Job", "Größe 𠮷");
     let expected = output(&["run"], &text);
-    for mark in ["", "\u{feff}"] {
-        for order in [u16::to_le_bytes, u16::to_be_bytes] {
-            assert_eq!(output(&["run"], utf16(&format!("{mark}{text}"), order)), expected);
-        }
+    for order in [u16::to_le_bytes, u16::to_be_bytes] {
+        assert_eq!(output(&["run"], utf16(&format!("\u{feff}{text}"), order)), expected);
+        assert_refused("run", utf16(JOB, order), "not text in UTF-8");
     }
     let of_size =
         |bytes: usize| utf16(&format!("\u{feff}{JOB}{}", "#".repeat(bytes - JOB.len())), u16::to_le_bytes);
@@ -49,7 +48,7 @@ fn utf_16_is_read() {
     assert_refused("run", of_size(TEXT_BYTES_MAX + 1), "larger than 256 kB");
     assert_refused("run", b"\xff\xfe#\0\n\0#", "line 2: invalid UTF-16");
     assert_refused("run", b"\xff\xfe\0\xd8#\0", "line 1: invalid UTF-16");
-    assert_refused("run", b"\xff\xfe\0\0#\0\0\0", "UTF-32 is not supported");
+    assert_refused("run", b"\xff\xfe\0\0#\0\0\0", "not text in UTF-8");
 }
 
 /// On a server whose clock is a hundred times too fast, a lease of 10,000 hours lasts for 100.

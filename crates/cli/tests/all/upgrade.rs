@@ -23,6 +23,18 @@ fn only_names_change_and_only_once() {
 }
 
 #[test]
+fn a_file_in_utf_16_keeps_its_encoding() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("old.toml");
+    for order in [u16::to_le_bytes, u16::to_be_bytes] {
+        let encoded = |text: &str| text.encode_utf16().flat_map(order).collect::<Vec<u8>>();
+        fs::write(&file, encoded(OLD)).unwrap();
+        good(&["upgrade", file.to_str().unwrap()]);
+        assert_eq!(fs::read(&file).unwrap(), encoded(&OLD.replacen("horizon", "duration", 1)));
+    }
+}
+
+#[test]
 fn a_bad_file_stays_and_the_others_are_upgraded() {
     let folder = tempfile::tempdir().unwrap();
     let [wrong, old] = ["wrong.toml", "old.toml"].map(|name| folder.path().join(name));

@@ -1,7 +1,6 @@
 //! The text of a document and its tree of values: parsing, positions and writing.
 
 pub mod comments;
-pub mod decode;
 pub mod parse;
 pub mod patch;
 pub mod recognize;

@@ -1,16 +1,18 @@
 //! Tells a scenario from an export, also if the scenario is invalid.
 
-use crate::base::limits::FILE_BYTES_MAX;
-use crate::syntax::decode::decode;
+use crate::base::limits::TEXT_BYTES_MAX;
 
 /// Keys at the top of a scenario that no report has there. `horizon` is the old name of `duration`.
 const KEYS: [&str; 8] = ["version", "duration", "horizon", "lock", "store", "worker", "fault", "expect"];
 
-/// Returns true if a file has a scenario, or a text that is meant to be one. Of a large file, `bytes` need only have more
-/// than [`FILE_BYTES_MAX`].
-pub fn is_scenario_file(name: &str, bytes: &[u8]) -> bool {
-    let text = decode(bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned());
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+/// Returns true if a file has a scenario, or a text that is meant to be one. Of a large file, `text` need only have more
+/// than [`TEXT_BYTES_MAX`] bytes.
+pub fn is_scenario_file(name: &str, text: &str) -> bool {
+    // Only reports are larger.
+    let is_small = text.len() <= TEXT_BYTES_MAX;
+    // A scenario in an unreadable encoding is still the user's work.
+    let text = text.replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "");
+    let text = text.trim_start();
     if name.to_ascii_lowercase().ends_with(".toml") {
         return !text.is_empty();
     }
@@ -19,8 +21,7 @@ pub fn is_scenario_file(name: &str, bytes: &[u8]) -> bool {
     }
     match serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(text) {
         Ok(object) => KEYS.iter().any(|key| object.contains_key(*key)),
-        // Only reports are larger.
-        Err(_) => bytes.len() <= FILE_BYTES_MAX && text.split('"').any(|word| KEYS.contains(&word)),
+        Err(_) => is_small && text.split('"').any(|word| KEYS.contains(&word)),
     }
 }
 

@@ -1,5 +1,7 @@
 //! Reads inputs as streams.
 
+#[cfg(not(target_family = "wasm"))]
+mod bytes;
 mod entries;
 mod lines;
 mod markup;
@@ -30,8 +32,14 @@ const ECHO_LINES: u64 = 10;
 /// cancel, drop it.
 #[derive(Default)]
 pub struct Reader {
+    #[cfg(not(target_family = "wasm"))]
+    decoder: Option<encoding_rs::Decoder>,
     lines: Lines,
     bytes: u64,
+    /// True if the current input has a zero byte, as archives and unreadable encodings have, but also damaged logs.
+    has_zero: bool,
+    /// Name of the first input with a zero byte and no known line.
+    not_text: Option<String>,
     found: Found,
 }
 
@@ -81,32 +89,37 @@ impl Reader {
     /// Ends the current input and begins the next one. The name appears in the answer, not in the document.
     pub fn begin(&mut self, name: &str) {
         self.end_input();
+        #[cfg(not(target_family = "wasm"))]
+        self.decoder.take();
         self.found.inputs.push(Input { name: name.to_owned(), ..Input::default() });
         self.found.unread.push(Unread::default());
         self.found.settings.input = self.found.inputs.len() - 1;
     }
 
-    /// Reads the next bytes of the current input.
+    /// Reads the next text of the current input.
     ///
     /// # Errors
-    /// If the input is not text, or all inputs together exceed [`BYTES_MAX`].
-    pub fn feed(&mut self, chunk: &[u8]) -> Result<(), Error> {
-        if self.found.inputs.is_empty() {
-            self.begin("the text");
-        }
+    /// If all inputs together exceed [`BYTES_MAX`].
+    pub fn feed_text(&mut self, chunk: &str) -> Result<(), Error> {
+        self.begin_if_first();
         self.bytes += chunk.len() as u64;
         if self.bytes > BYTES_MAX {
             return Err(Error::TooLarge);
         }
-        chunk.chunks(1 << 16).try_for_each(|part| self.lines.feed(part, &mut |line| self.found.read(line)))
+        self.has_zero |= chunk.contains('\0');
+        self.lines.feed(chunk, &mut |line| self.found.read(line));
+        Ok(())
     }
 
     /// Builds the scenario. It simulates up to some dozen short runs.
     ///
     /// # Errors
-    /// If no input has a known format, or the settings are invalid.
+    /// If an input is not text, no input has a known format, or the settings are invalid.
     pub fn finish(mut self) -> Result<Import, Error> {
         self.end_input();
+        if let Some(name) = self.not_text {
+            return Err(Error::NotText(name));
+        }
         let Found { inputs, unread, mut entries, settings, has_lines_without_time, .. } = self.found;
         entries.end();
         let logged = History::family(&entries);
@@ -124,14 +137,24 @@ impl Reader {
         model::import(&History::new(family, entries, inputs, unread, &settings), &settings)
     }
 
+    fn begin_if_first(&mut self) {
+        if self.found.inputs.is_empty() {
+            self.begin("the text");
+        }
+    }
+
     fn end_input(&mut self) {
         std::mem::take(&mut self.lines).end(&mut |line| self.found.read(line));
         self.found.close();
         self.found.drop_traceback();
-        let Found { inputs, settings, line, loss, .. } = &mut self.found;
+        let Found { inputs, settings, line, loss, writer, .. } = &mut self.found;
         settings.end_block();
+        let has_events = writer.as_ref().is_some_and(|writer| writer.input + 1 == inputs.len());
         if let Some(input) = inputs.last_mut() {
             (input.configured, input.preset) = (settings.configured.take(), settings.preset.take());
+            if std::mem::take(&mut self.has_zero) && !has_events && input.configured.is_none() {
+                self.not_text.get_or_insert_with(|| input.name.clone());
+            }
         }
         (*line, *loss) = (0, None);
     }

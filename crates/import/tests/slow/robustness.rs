@@ -21,16 +21,36 @@ fn in_chunks(bytes: &[u8], size: usize) -> Result<Import, Error> {
 fn encodings_line_ends_and_chunks_do_not_matter() {
     let expected = import::import(LOG).unwrap();
     assert_eq!(expected.observed[0].party, "zürich-𝒜");
-    for (mark, end) in [("", "\n"), ("\u{feff}", "\r\n"), ("", "\r")] {
-        let text = format!("{mark}{}", LOG.replace('\n', end));
-        let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<u8>>();
-        for bytes in [text.clone().into_bytes(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
+    for end in ["\n", "\r\n", "\r"] {
+        let text = LOG.replace('\n', end);
+        let marked = format!("\u{feff}{text}");
+        let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect::<Vec<u8>>();
+        for bytes in [text.as_bytes(), marked.as_bytes(), &utf16(u16::to_le_bytes), &utf16(u16::to_be_bytes)]
+        {
             for size in [1, 3, 4_096] {
-                assert_eq!(in_chunks(&bytes, size).as_ref(), Ok(&expected));
+                assert_eq!(in_chunks(bytes, size).as_ref(), Ok(&expected));
             }
         }
     }
-    assert_eq!(in_chunks(b"\x1f\x8b\x08\0\0", 1), Err(Error::NotText));
+}
+
+#[test]
+fn a_log_with_invalid_or_zero_bytes_is_read() {
+    let damaged = [b"\0\0\xe9 ", LOG.as_bytes(), b" \xff\0\xf0"].concat();
+    assert_eq!(in_chunks(&damaged, 3).unwrap().document, import::import(LOG).unwrap().document);
+}
+
+#[test]
+fn an_input_that_is_no_text_is_named() {
+    let without_mark: Vec<u8> = LOG.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for bytes in [&b"\x1f\x8b\x08\0\0"[..], &without_mark] {
+        let mut reader = Reader::new();
+        for (name, bytes) in [("a.log", LOG.as_bytes()), ("b.log", bytes)] {
+            reader.begin(name);
+            reader.feed(bytes).unwrap();
+        }
+        assert_eq!(reader.finish(), Err(Error::NotText("b.log".to_owned())));
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use std::io::Read as _;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use document::lint::Rule;
 use document::model::{At, Fault, Scenario};
-use document::{Document, Dur, LockKey, Path, Problem, Problems, Value, WorkerKey, decode, hint};
+use document::{Document, Dur, LockKey, Path, Problem, Problems, Value, WorkerKey, hint};
 
 use super::args::Args;
 use super::check::obstacles;
@@ -32,7 +32,7 @@ pub(crate) fn load(args: &Args) -> Result<(Document, Setup)> {
         })?,
     };
     let invalid = |problems: Problems| anyhow!("{name}, {problems}");
-    let text = decode(&bytes).map_err(|problem| invalid(problem.into()))?;
+    let text = files::decode(&bytes).map_err(|error| anyhow!("{name}, {error}"))?;
     let mut document = Document::parse(&text).map_err(invalid)?;
     if let Some(variant) = &args.variant {
         document = document.with_variant(variant).map_err(invalid)?;

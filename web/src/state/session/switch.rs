@@ -11,6 +11,7 @@ use super::{Choice, Draft, OpenRequest, Session};
 use crate::state::history::History;
 use crate::state::library::{Entry, Key, Library, Start};
 use crate::state::run_log::has_crashed;
+use crate::ui::file_text::FileText;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -149,16 +150,15 @@ impl Session {
         true
     }
 
-    /// Does the same with the bytes of a file. If its encoding is invalid, the draft has the readable parts.
-    pub(crate) fn open_file(self, bytes: &[u8]) {
-        let unreadable = |problem: Problem| Draft {
-            text: String::from_utf8_lossy(bytes).into_owned(),
-            problems: vec![problem],
-        };
-        match document::decode(bytes) {
-            Ok(text) => _ = self.open_new(&text),
-            Err(problem) => self.open_draft(unreadable(problem)),
+    /// Does the same with a file. One with invalid bytes becomes a draft, too.
+    pub(crate) fn open_file(self, FileText { text, damaged_line }: FileText) -> bool {
+        if damaged_line.is_none() {
+            return self.open_new(&text);
         }
+        let (message, hint) = ("invalid UTF-8".to_owned(), Some("save the file as UTF-8".to_owned()));
+        let problem = Problem { path: String::new(), line: damaged_line, message, hint };
+        self.open_draft(Draft { text, problems: vec![problem] });
+        false
     }
 
     fn open_draft(self, draft: Draft) {

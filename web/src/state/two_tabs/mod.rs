@@ -237,8 +237,8 @@ impl World {
                 self.kept.insert(number);
                 self.current.insert(number);
             }
-            Action::OpenFile => session.open_file(file.as_bytes()),
-            Action::OpenInvalidFile => session.open_file(format!("{}{file}", self.pick(&TYPOS)?).as_bytes()),
+            Action::OpenFile => _ = session.open_new(file),
+            Action::OpenInvalidFile => _ = session.open_new(&format!("{}{file}", self.pick(&TYPOS)?)),
             Action::OpenStory => {
                 session.choose(&Choice { story: self.pick(&STORIES)?.to_owned(), variant: None })
             }

@@ -20,7 +20,9 @@ fn cause(text: &str, line: &str) -> Option<(&'static str, &'static str)> {
     let code = unquoted.split('#').next().unwrap_or_default();
     let is_invisible =
         |c: char| (c.is_whitespace() && !c.is_ascii()) || matches!(c, '\u{200b}'..='\u{200f}' | '\u{feff}');
-    Some(if line.trim_start().starts_with("```") {
+    Some(if line.contains('\0') {
+        ("this is not text in UTF-8: the line has a zero byte", "save the file as UTF-8")
+    } else if line.trim_start().starts_with("```") {
         ("this line is the fence of a Markdown code block", "remove it")
     } else if first == "---" || first.starts_with("%YAML") || is_yaml_entry(first) {
         ("this looks like YAML, which is not supported", "write TOML (`key = \"value\"`) or JSON")
