@@ -42,7 +42,7 @@ fn files(argument: &str) -> Vec<Candidate> {
 
 /// Returns true if the file had old names. Changes it only if the result is a valid scenario.
 fn upgrade_file(name: &str, document: &Document) -> Result<bool> {
-    let text = document.upgraded_text();
+    let text = &*document.upgraded_text();
     let invalid = |problems| problems_error(name, &problems);
     let upgraded = Document::parse(text).map_err(invalid)?;
     upgraded.scenario().map_err(invalid)?;

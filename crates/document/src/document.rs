@@ -18,6 +18,8 @@ pub struct Document {
     pub(crate) source: Source,
     /// The text as it was written, if it has old names. `source` then has the current ones.
     pub(crate) old_text: Option<std::sync::Arc<str>>,
+    /// True if the limits on texts and counters do not apply, as in the first release.
+    pub(crate) has_old_limits: bool,
     /// Changes since the text was parsed.
     pub(crate) edits: Vec<Edit>,
     /// Set after an item was removed from a list, which can change the indices of others.
@@ -48,7 +50,14 @@ impl Document {
     }
 
     fn unedited(root: Table, source: Source) -> Self {
-        Self { root: Value::Table(root), source, old_text: None, edits: Vec::new(), items_removed: false }
+        Self {
+            root: Value::Table(root),
+            source,
+            old_text: None,
+            has_old_limits: false,
+            edits: Vec::new(),
+            items_removed: false,
+        }
     }
 
     /// Parses the TOML of a built-in scenario. A program that uses only this function and
@@ -114,14 +123,15 @@ impl Document {
     /// not allow that, the comments come first.
     pub fn to_toml(&self) -> String {
         if self.source.is_json {
-            return write::whole(self.table(), "");
+            return write::whole(&self.marked_table(), "");
         }
         if !self.is_edited() {
             return self.text().to_owned();
         }
-        patch::patched(self.upgraded_text(), self.table())
+        let table = self.marked_table();
+        patch::patched(&self.source.text, &table)
             .filter(|text| Self::parse(text).is_ok_and(|again| again == *self))
-            .unwrap_or_else(|| write::whole(self.table(), self.text()))
+            .unwrap_or_else(|| write::whole(&table, self.text()))
     }
 
     /// Creates a problem at a path, with its line in the text.

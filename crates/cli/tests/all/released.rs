@@ -190,7 +190,7 @@ fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
         for path in entries(release.join("documents")).unwrap() {
             let text = fs::read_to_string(&path).unwrap();
             let written = Document::parse(&text).unwrap();
-            let upgraded = Document::parse(written.upgraded_text()).unwrap();
+            let upgraded = Document::parse(&written.upgraded_text()).unwrap();
             assert_eq!(upgraded, written, "{path:?}");
             assert_eq!(upgraded.upgraded_text(), upgraded.text(), "{path:?}");
             assert_eq!(upgraded.text().lines().count(), text.lines().count(), "{path:?}");

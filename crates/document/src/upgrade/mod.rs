@@ -8,6 +8,8 @@ mod names;
 mod outdated;
 mod text;
 
+use std::borrow::Cow;
+
 use self::names::Place;
 use crate::document::Document;
 use format::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
@@ -15,19 +17,22 @@ use format::syntax::value::{Table, Value, name_of};
 use format::values::duration::Dur;
 
 impl Document {
-    /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are.
-    pub fn upgraded_text(&self) -> &str {
-        &self.source.text
+    /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are, except that a
+    /// document which exceeds the later limits gets the key `old_limits`.
+    pub fn upgraded_text(&self) -> Cow<'_, str> {
+        self.marked_text()
     }
 
     /// Translates a document that was just parsed.
     pub(crate) fn upgraded(mut self) -> Result<Self, Problems> {
+        let had_horizon = self.root.get("horizon").is_some();
         let (root, conflicts) = translate(&self.root, &self.root, &Location::root());
         if root != self.root {
             let text = text::renamed(&self.source, &self.root, &root);
             self.old_text = Some(std::mem::replace(&mut self.source.text, text.into()));
             self.root = root;
         }
+        self.note_old_limits(had_horizon);
         if conflicts.is_empty() { Ok(self) } else { Err(self.problems(conflicts)) }
     }
 

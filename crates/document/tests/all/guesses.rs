@@ -15,7 +15,7 @@ expect = [{ verdict = { stale_accepted = 0 } }]
 #[test]
 fn a_duration_as_renew_is_its_interval() {
     let mut document = Document::parse(FIRST).unwrap();
-    assert_eq!((document.to_toml().as_str(), document.upgraded_text()), (FIRST, FIRST));
+    assert_eq!((document.to_toml().as_str(), &*document.upgraded_text()), (FIRST, FIRST));
     document.set("worker.A.renew.timeout", "1s").unwrap();
     let saved = Document::parse(&document.to_toml()).unwrap();
     let renew = saved.scenario().unwrap().worker.remove(0).renew.unwrap();

@@ -1,6 +1,6 @@
 //! Documents, paths and values with the names of release b2d82aa.
 
-use document::{Change, Document};
+use document::{Change, Document, without_comments};
 
 /// `<old|current>` marks a renamed word. All other words must stay.
 const TOML: &str = r#"version = 1
@@ -58,7 +58,7 @@ fn old_names_are_translated_and_the_names_of_users_are_not() {
     for marked in [TOML, JSON] {
         let [old, current] = documents(marked);
         assert_eq!(old.scenario().unwrap(), current.scenario().unwrap());
-        assert_eq!([old.text(), old.upgraded_text()], texts(marked));
+        assert_eq!([old.text(), &*old.upgraded_text()], texts(marked));
         assert_eq!(current.upgraded_text(), current.text());
     }
     documents(TOML)[0].with_variant("horizon.set").unwrap().scenario().unwrap();
@@ -122,6 +122,58 @@ fn later_limits_do_not_apply_to_old_documents() {
     ] {
         assert_eq!(documents(&marked).map(|document| document.scenario().is_ok()), [is_valid, false]);
     }
+}
+
+/// Returns old documents that exceed a later limit: in a text, in a counter, only in a variant, and in JSON.
+fn beyond_later_limits() -> [Document; 4] {
+    let (long, high) = ("x".repeat(5_000), 1_u64 << 50);
+    [
+        TOML.replace("\"say\"", &format!("\"{long}\"")),
+        TOML.replace("\"etcd\"", &format!("\"etcd\", revision = {high}")),
+        format!("{TOML}\n[variant.high.set]\n\"lock.revision\" = {high}"),
+        JSON.replacen('{', &format!("{{ \"about\": \"{long}\","), 1),
+    ]
+    .map(|marked| Document::parse(&texts(&marked)[0]).unwrap())
+}
+
+/// Opens a text, and checks that it has the scenarios of `expected`.
+fn opened(text: &str, expected: &Document) -> Document {
+    let document = Document::parse(text).unwrap();
+    assert_eq!(document.scenario().unwrap(), expected.scenario().unwrap());
+    for (name, _) in expected.variants() {
+        document.with_variant(&name).unwrap().scenario().unwrap();
+    }
+    document
+}
+
+#[test]
+fn an_old_document_survives_edits_and_exports() {
+    for mut document in beyond_later_limits() {
+        for seed in ["2", "3"] {
+            document.set("seed", seed).unwrap();
+            let exported = document.to_toml();
+            assert_eq!(exported.matches("old_limits = true").count(), 1);
+            opened(&without_comments(&exported), &document);
+            document = opened(&exported, &document);
+        }
+    }
+}
+
+#[test]
+fn an_old_document_survives_an_upgrade() {
+    for old in beyond_later_limits() {
+        let upgraded = opened(&old.upgraded_text(), &old);
+        assert_eq!(upgraded, old);
+        assert_eq!(upgraded.upgraded_text(), upgraded.text());
+    }
+}
+
+#[test]
+fn the_marker_goes_when_the_document_is_within_the_limits() {
+    let [_, high, ..] = beyond_later_limits();
+    let mut document = Document::parse(&high.upgraded_text()).unwrap();
+    document.set("lock.revision", "7").unwrap();
+    assert!(!document.to_toml().contains("old_limits"));
 }
 
 #[test]
