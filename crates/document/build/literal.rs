@@ -29,7 +29,7 @@ const ENUMS: [(&str, &str); 12] = [
     ("faults", "FaultKind"),
     ("target", "Target"),
     ("purpose", "Purpose"),
-    ("client", "PresetName"),
+    ("client", "Preset"),
 ];
 const DURATIONS: [&str; 4] = ["least", "most", "unit", "minus"];
 const FRACTIONS: [&str; 3] = ["share", "at_least", "most_of_lease"];

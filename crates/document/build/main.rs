@@ -18,9 +18,10 @@ use crate::literal::{Literals, pascal_case};
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Keys at the top of a file. The compiler checks those of its tables.
-const KEYS: [&str; 26] = [
+const KEYS: [&str; 27] = [
     "extends",
     "title",
+    "order",
     "about",
     "names",
     "note",
@@ -48,7 +49,7 @@ const KEYS: [&str; 26] = [
 ];
 
 /// Keys that a file does not take from the preset that it extends.
-const OWN_KEYS: [&str; 6] = ["names", "signs", "hints", "new", "sample", "measured"];
+const OWN_KEYS: [&str; 7] = ["order", "names", "signs", "hints", "new", "sample", "measured"];
 
 /// The file of a product.
 struct File {
@@ -59,19 +60,24 @@ struct File {
 }
 
 impl File {
-    /// Reads a file, which can extend one of the `libraries`.
-    fn read(path: &Path, is_preset: bool, libraries: &[Self]) -> Result<Self> {
+    /// Reads a file, which can extend another one in its folder.
+    fn read(path: &Path, is_preset: bool) -> Result<Self> {
         let failed = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
-        let text = fs::read_to_string(path).map_err(|error| failed(&error))?;
-        let mut table: Table = text.parse().map_err(|error| failed(&error))?;
+        let mut table = table_in(path)?;
         if let Some(key) = table.keys().find(|key| !KEYS.contains(&key.as_str())) {
             return Err(failed(&format!("unknown key `{key}`")).into());
         }
-        if let Some(extended) = table.get("extends") {
-            let library = libraries.iter().find(|library| extended.as_str() == Some(&library.name));
-            let library = library.ok_or_else(|| failed(&"`extends` needs a name in presets.txt"))?;
-            for (key, value) in library.table.iter().filter(|(key, _)| !OWN_KEYS.contains(&key.as_str())) {
-                table.entry(key).or_insert_with(|| value.clone());
+        if table.get("order").is_some_and(|order| !order.is_integer()) {
+            return Err(failed(&"`order` needs a whole number").into());
+        }
+        if let Some(name) = table.get("extends") {
+            let base = path.with_file_name(format!("{}.toml", name.as_str().unwrap_or_default()));
+            let base = table_in(&base).map_err(|why| failed(&format!("`extends` needs a preset: {why}")))?;
+            if base.contains_key("extends") {
+                return Err(failed(&"`extends` needs a preset that extends no other").into());
+            }
+            for (key, value) in base.into_iter().filter(|(key, _)| !OWN_KEYS.contains(&key.as_str())) {
+                table.entry(key).or_insert(value);
             }
         }
         let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
@@ -143,6 +149,11 @@ impl File {
     }
 }
 
+fn table_in(path: &Path) -> Result<Table> {
+    let read = || -> Result<Table> { Ok(fs::read_to_string(path)?.parse()?) };
+    read().map_err(|why| format!("{}: {why}", path.display()).into())
+}
+
 /// Returns a table as TOML with one line for each key.
 fn lines(table: &Table) -> String {
     table.iter().fold(String::new(), |text, (key, value)| format!("{text}{key}={value}\n"))
@@ -162,31 +173,18 @@ fn merge(table: &mut Table, other: &Table) {
     }
 }
 
-/// Returns an enum with a variant for each file.
-fn variants(head: &str, files: &[File]) -> String {
-    let mut code = format!("/// Client library whose behavior a worker has.\n{head} {{\n");
-    for file in files {
+/// Returns the enum `Preset`, with a variant for each file.
+fn enum_of(presets: &[File]) -> String {
+    let mut code = "/// Client library whose behavior a worker has.\n\
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, derive::Read)]\n\
+        #[cfg_attr(feature = \"schema\", derive(schemars::JsonSchema))]\n\
+        #[serde(rename_all = \"kebab-case\")]\n\
+        pub enum Preset {\n"
+        .to_owned();
+    for file in presets {
         let _ = writeln!(code, "#[doc = {:?}]\n{},", file.text("about"), pascal_case(&file.name));
     }
     code + "}\n"
-}
-
-/// Returns the enum `Library` of the first `released` presets, and the enum `PresetName` of all.
-fn enums(presets: &[File], released: usize) -> String {
-    let libraries = &presets[..released];
-    let all: Vec<String> =
-        libraries.iter().map(|file| format!("Self::{}", pascal_case(&file.name))).collect();
-    let all = format!(
-        "impl Library {{\n/// All variants in their order.\npub const ALL: [Self; {released}] = [{}];\n}}\n",
-        all.join(", ")
-    );
-    let head_of_names = "#[derive(Clone, Copy, Debug, PartialEq, Eq, derive::Read)]\n\
-        #[cfg_attr(feature = \"schema\", derive(schemars::JsonSchema), schemars(rename = \"Library\"))]\n\
-        #[serde(rename_all = \"kebab-case\")]\n\
-        pub(crate) enum PresetName";
-    variants("#[derive(Clone, Copy, Debug, PartialEq, Eq)]\npub enum Library", libraries)
-        + &all
-        + &variants(head_of_names, presets)
 }
 
 /// Returns a constant with one item for each file.
@@ -197,12 +195,7 @@ fn constant(name: &str, item: &str, files: &[File], of: &dyn Fn(&File) -> Result
 
 /// Returns the constants of the module `product`.
 fn products(presets: &[File], services: &[File]) -> Result<String> {
-    let extended = |file: &File| match file.text("extends") {
-        "" => Ok("None".to_owned()),
-        name => Ok(format!("Some(Library::{})", pascal_case(name))),
-    };
     Ok([
-        constant("EXTENDED", "Option<Library>", presets, &extended)?,
         constant("PRESETS", "Product", presets, &File::product)?,
         constant("SERVICES", "Product", services, &File::product)?,
         constant("DEFAULTS", "&[Defaults]", presets, &File::defaults)?,
@@ -250,31 +243,18 @@ fn paths_in(folder: &Path) -> Result<Vec<PathBuf>> {
 fn main() -> Result<()> {
     println!("cargo::rerun-if-changed=products");
     let folder = Path::new("products");
-    let names = fs::read_to_string(folder.join("presets.txt"))?;
-    let released: Vec<PathBuf> = names.lines().map(|name| folder.join(format!("{name}.toml"))).collect();
-    let mut presets = released.iter().map(|path| File::read(path, true, &[])).collect::<Result<Vec<_>>>()?;
-    for path in paths_in(folder)?.iter().filter(|path| !released.contains(path)) {
-        let file = File::read(path, true, &presets[..released.len()])?;
-        // A run knows only the library, so the name of this preset must not affect it.
-        let extended = presets.iter().find(|library| library.name == file.text("extends"));
-        if file.list("fixed_behavior") != extended.map_or(&[][..], |library| library.list("fixed_behavior")) {
-            return Err(format!(
-                "{}: only a preset in presets.txt can have `fixed_behavior`",
-                path.display()
-            )
-            .into());
-        }
-        presets.push(file);
-    }
+    let mut presets =
+        paths_in(folder)?.iter().map(|path| File::read(path, true)).collect::<Result<Vec<_>>>()?;
+    presets.sort_by_key(|file| file.table.get("order").and_then(Value::as_integer).unwrap_or(i64::MAX));
     let services = paths_in(&folder.join("services"))?;
-    let services = services.iter().map(|path| File::read(path, false, &[])).collect::<Result<Vec<_>>>()?;
+    let services = services.iter().map(|path| File::read(path, false)).collect::<Result<Vec<_>>>()?;
     let all: Vec<&File> = services.iter().chain(&presets).collect();
 
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    fs::write(out.join("library.rs"), enums(&presets, released.len()))?;
+    fs::write(out.join("preset.rs"), enum_of(&presets))?;
     fs::write(out.join("products.rs"), products(&presets, &services)?)?;
     fs::write(out.join("answers.rs"), answers(&all)?)?;
-    let others = fs::read_to_string(folder.join("names.toml"))?.parse()?;
+    let others = table_in(&folder.join("names.toml"))?;
     fs::write(out.join("names.toml"), hints::names(&all, others))?;
     Ok(())
 }

@@ -88,7 +88,7 @@ impl Document {
         self.read_structure(None).map(drop)
     }
 
-    fn read_structure(&self, varied: Option<Location>) -> Result<defaults::Stated, Problems> {
+    fn read_structure(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
         defaults::read_scenario(&self.root, varied)
             .map_err(|findings| self.problems(check::hints::with_better_hints(&self.root, findings)))
     }
@@ -97,7 +97,7 @@ impl Document {
         let raw = self.read_structure(varied)?;
         let mut scenario = inherit::resolve(raw.clone()).map_err(|findings| {
             // Problems with names come first: they can be the cause of the others.
-            let unclear = check::names(&raw.scenario);
+            let unclear = check::names(&raw);
             self.problems(if unclear.is_empty() { findings } else { unclear })
         })?;
         let mut findings = check::check(&raw, &scenario);

@@ -1,6 +1,6 @@
 //! Says what the lines show.
 
-use document::model::Library;
+use document::product::Preset;
 use document::text::{count, join_words, possessive};
 
 use crate::formats::{Family, Nuance, Reason};
@@ -34,7 +34,7 @@ pub(crate) fn answer(
         None => without_incident(history),
     };
     sentences.extend(earlier_demotion(history));
-    if incident.is_some() && timing.client == Some(Library::CuratorLatch) {
+    if incident.is_some() && timing.client == Some(Preset::CuratorLatch) {
         sentences.push("A line names LeaderLatch or LeaderSelector, which by default give up as soon as the connection is lost.".to_owned());
     }
     if !timing.stated.is_empty() {

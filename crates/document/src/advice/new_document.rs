@@ -21,7 +21,8 @@ pub use self::system::System;
 pub use self::workload::{Workload, WorkloadText};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Lock, PresetName, Timestamps};
+use crate::model::{Lock, Timestamps};
+use crate::product::Preset;
 use crate::text::length;
 use format::base::{Problem, Problems};
 use format::syntax::value::Value;
@@ -44,7 +45,7 @@ pub struct LockPart {
     /// Keys of the section `lock`, as lines of TOML.
     lock: &'static str,
     /// Client library of the workers; `None` for the usual client of the lock service.
-    client: Option<PresetName>,
+    client: Option<Preset>,
     /// Seconds until another worker gets the lock of a holder that has become silent. If that takes
     /// hours, the seconds that the scenario takes as its scale.
     takeover: u64,

@@ -20,7 +20,6 @@ use kernel::Span;
 
 use self::processes::Processes;
 use crate::model::Scenario;
-use crate::product::defaults::Stated;
 use format::base::limits::*;
 use format::base::{Finding, Location};
 use format::check::{too_long, too_short};
@@ -28,8 +27,8 @@ use format::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
 /// inherited settings.
-pub(super) fn check(raw: &Stated, resolved: &Scenario) -> Vec<Finding> {
-    let mut check = Checker::new(&raw.scenario, resolved);
+pub(super) fn check(raw: &Scenario, resolved: &Scenario) -> Vec<Finding> {
+    let mut check = Checker::new(raw, resolved);
     check.header();
     check.texts();
     check.counts();
@@ -37,7 +36,7 @@ pub(super) fn check(raw: &Stated, resolved: &Scenario) -> Vec<Finding> {
     check.network();
     check.lock();
     check.stores();
-    check.workers(&raw.presets);
+    check.workers();
     check.check_waits();
     check.sweepers();
     check.programs();

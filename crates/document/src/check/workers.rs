@@ -7,7 +7,6 @@ use crate::model::{
     Backoff, DisconnectAction, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind, TimeoutAction,
     Wait, WaitSupport, Worker, visit, written_store,
 };
-use crate::product::Preset;
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;
 use format::base::{Location, hint, list};
@@ -83,13 +82,13 @@ impl Checker<'_> {
         }
     }
 
-    /// Checks the workers, each with the preset that it states.
-    pub(super) fn workers(&mut self, presets: &[Option<Preset>]) {
+    /// Checks the workers.
+    pub(super) fn workers(&mut self) {
         let workers: Vec<(&Worker, &Worker)> = self.raw.worker.iter().zip(&self.resolved.worker).collect();
         for (index, (raw, resolved)) in workers.into_iter().enumerate() {
             let location = Location::root().key("worker").item(index, Some(&raw.name));
             self.ttl = self.raw.lock.for_worker(resolved).granted_ttl();
-            self.client(&location, raw, presets[index]);
+            self.client(&location, raw);
             self.margin(location.key("margin"), raw);
             self.starts(&location, raw, resolved);
             self.consumer(&location, raw, resolved);
@@ -183,15 +182,15 @@ impl Checker<'_> {
     }
 
     /// Checks the keys that not every lock service supports.
-    fn client(&mut self, location: &Location, worker: &Worker, preset: Option<Preset>) {
+    fn client(&mut self, location: &Location, worker: &Worker) {
         let lock = &self.raw.lock;
         let kind = lock.kind().name;
-        if let Some(library) = preset.filter(|library| !library.services().contains(&kind)) {
+        if let Some(library) = worker.client.filter(|library| !library.services().contains(&kind)) {
             let message = format!("`{}` does not use {kind}", library.name());
             let hint = format!("use it with {}", list(library.services(), "or"));
             self.report_with_hint(location.key("client"), message, Some(hint));
         }
-        if let Some(preset) = preset.filter(|preset| preset.server().is_some() && lock.has_regions()) {
+        if let Some(preset) = worker.client.filter(|preset| preset.server().is_some() && lock.has_regions()) {
             self.report(
                 location.key("client"),
                 format!("`{}` has one server, and no regions", preset.name()),
@@ -262,8 +261,7 @@ impl Checker<'_> {
             let hint = "give each message workers and a store of its own".to_owned();
             self.report_with_hint(location.key("program"), "a consumer works on one message", Some(hint));
         }
-        if let Some(library) =
-            self.resolved.preset_of(resolved).filter(|_| raw.client.is_some() || raw.ttl.is_some())
+        if let Some(library) = resolved.client.filter(|_| raw.client.is_some() || raw.ttl.is_some())
             && let Some(most) = library.ttl_max().filter(|most| self.ttl.0 > *most)
         {
             let at =

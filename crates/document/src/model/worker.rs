@@ -4,7 +4,8 @@ use derive::Read;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use super::{Library, Step, visit, written_store};
+use super::{Step, visit, written_store};
+use crate::product::Preset;
 use format::values::duration::Dur;
 
 /// An application that acquires locks and works under them.
@@ -46,7 +47,7 @@ pub struct Worker {
     /// Client library whose behavior the worker has. Keys that the worker sets itself take precedence.
     /// Default: a library that gives up the lock in time.
     #[serde(default)]
-    pub client: Option<Library>,
+    pub client: Option<Preset>,
     /// Lease that the worker requests. Default: `lock.ttl`. Not for services that decide it themselves.
     #[serde(default)]
     pub ttl: Option<Dur>,
@@ -127,7 +128,6 @@ impl Worker {
     }
 
     /// Returns true if the worker sends no token because its client library gives it none.
-    /// [`Scenario::lacks_token`](super::Scenario::lacks_token) also knows the presets outside [`Library`].
     pub fn lacks_token(&self) -> bool {
         self.send_token == Some(false) && self.client.is_some_and(|library| !library.passes_token())
     }

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use kernel::Span;
 
 use super::{DEFAULTS, Preset, inherit};
-use crate::model::{Lock, PresetName, Scenario, Worker};
+use crate::model::{Lock, Scenario, Worker};
 use format::base::{Finding, Location};
 use format::read::{Reading, read_constant};
 use format::syntax::value::{Table, Value};
@@ -64,8 +64,8 @@ struct Parsed {
 
 /// Returns `None` if the preset does not use this kind of lock service.
 fn parsed(preset: Preset, lock: &Lock) -> Option<&'static Parsed> {
-    static PARSED: [OnceLock<Vec<Parsed>>; PresetName::ALL.len()] =
-        [const { OnceLock::new() }; PresetName::ALL.len()];
+    static PARSED: [OnceLock<Vec<Parsed>>; Preset::ALL.len()] =
+        [const { OnceLock::new() }; Preset::ALL.len()];
     let parse = |defaults: &'static Defaults| {
         let mut worker: Table = defaults.worker.parse().unwrap_or_default();
         worker.insert("name", Value::String(preset.name().to_owned()));
@@ -98,38 +98,29 @@ impl Worker {
     #[must_use]
     pub fn with_usual_renewals(&self, lock: &Lock) -> Self {
         let mut worker = Self { margin: None, renew: None, ..self.clone() };
-        if let Some(library) = self.client {
-            fill(&mut worker, Preset::of(library), lock);
+        if let Some(preset) = self.client {
+            fill(&mut worker, preset, lock);
         }
         worker
     }
 }
 
-/// A scenario as its document states it, before its workers inherit anything.
-#[derive(Clone)]
-pub(crate) struct Stated {
-    pub(crate) scenario: Scenario,
-    /// The key `client` of each worker.
-    pub(crate) presets: Vec<Option<Preset>>,
-}
-
-/// Reads a tree as a scenario, whose lock has the defaults of its preset. Marks the duration at `varied` as varied.
-pub(crate) fn read_scenario(root: &Value, varied: Option<Location>) -> Result<Stated, Vec<Finding>> {
+/// Reads a tree as a scenario, whose lock has the defaults of its preset, and whose workers have inherited nothing yet.
+/// Marks the duration at `varied` as varied.
+pub(crate) fn read_scenario(root: &Value, varied: Option<Location>) -> Result<Scenario, Vec<Finding>> {
     let reading = Reading::new(root, varied);
     let mut scenario = Scenario { utc_offset: reading.utc_offset(), ..reading.read(root, None) };
     reading.check(root)?;
-    let preset_of = |index| Preset::named(root.get("worker")?.item(index)?.get("client")?.as_str()?);
-    let presets: Vec<Option<Preset>> = (0..scenario.worker.len()).map(preset_of).collect();
     let stated_lock = root.get("lock").and_then(Value::as_table);
-    if let Some(lock) = stated_lock.and_then(|stated| filled_lock(&scenario.lock, &presets, stated)) {
+    if let Some(lock) = stated_lock.and_then(|stated| filled_lock(&scenario, stated)) {
         scenario.lock = reading.read(&lock, Some("lock"));
     }
-    reading.check(root).map(|()| Stated { scenario, presets })
+    reading.check(root).map(|()| scenario)
 }
 
 /// Returns the section `lock` with the defaults of the first worker's product; `None` if they add nothing.
-fn filled_lock(lock: &Lock, presets: &[Option<Preset>], stated: &Table) -> Option<Value> {
-    let parsed = presets.iter().flatten().find_map(|preset| parsed(*preset, lock))?;
+fn filled_lock(scenario: &Scenario, stated: &Table) -> Option<Value> {
+    let parsed = scenario.worker.iter().find_map(|worker| parsed(worker.client?, &scenario.lock))?;
     let is_excluded = |key: &str| key != "ttl" && stated.get(parsed.defaults.unless).is_some();
     let mut missing =
         parsed.lock.iter().filter(|(key, _)| stated.get(key).is_none() && !is_excluded(key)).peekable();

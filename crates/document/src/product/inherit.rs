@@ -1,17 +1,16 @@
 //! Resolves inherited settings of workers, and defaults that depend on other values.
 
 use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
-use crate::product::Preset;
-use crate::product::defaults::{self, Stated};
+use crate::product::defaults;
 use format::base::{Finding, Location, WorkerKey, hint};
 
 /// Fills in the settings that workers inherit, the default names of a journal's nodes, and the host of a store in the
 /// lock's database.
-pub(crate) fn resolve(stated: Stated) -> Result<Scenario, Vec<Finding>> {
+pub(crate) fn resolve(stated: Scenario) -> Result<Scenario, Vec<Finding>> {
     let mut findings = Vec::new();
     let mut workers = Vec::new();
-    for index in 0..stated.scenario.worker.len() {
-        match resolved(&stated, index) {
+    for index in 0..stated.worker.len() {
+        match resolved(&stated.worker, index) {
             Ok(worker) => workers.push(worker),
             Err(finding) => findings.push(finding),
         }
@@ -19,12 +18,10 @@ pub(crate) fn resolve(stated: Stated) -> Result<Scenario, Vec<Finding>> {
     if !findings.is_empty() {
         return Err(findings);
     }
-    let mut scenario = Scenario { worker: Vec::new(), ..stated.scenario };
-    for (mut worker, preset) in workers {
-        if let Some(preset) = preset {
-            worker.client = preset.library();
+    let mut scenario = Scenario { worker: Vec::new(), ..stated };
+    for mut worker in workers {
+        if let Some(preset) = worker.client {
             defaults::fill(&mut worker, preset, &scenario.lock);
-            scenario.record_preset(&worker.name, preset);
         }
         scenario.worker.push(worker);
     }
@@ -40,10 +37,9 @@ pub(crate) fn resolve(stated: Stated) -> Result<Scenario, Vec<Finding>> {
     Ok(scenario)
 }
 
-/// Returns a worker with the keys of those that it extends, and its preset.
-fn resolved(stated: &Stated, index: usize) -> Result<(Worker, Option<Preset>), Finding> {
-    let workers = &stated.scenario.worker;
-    let (mut worker, mut preset) = (workers[index].clone(), stated.presets[index]);
+/// Returns a worker with the keys of those that it extends.
+fn resolved(workers: &[Worker], index: usize) -> Result<Worker, Finding> {
+    let mut worker = workers[index].clone();
     let location = Location::root().key("worker").item(index, Some(&worker.name)).key("extends");
     let mut seen = vec![worker.name.clone()];
     let mut next = worker.extends.clone();
@@ -60,11 +56,10 @@ fn resolved(stated: &Stated, index: usize) -> Result<(Worker, Option<Preset>), F
             return Err(location.finding(format!("circular inheritance: {way} -> `{name}`")));
         }
         fill(&mut worker, &workers[place]);
-        preset = preset.or(stated.presets[place]);
         next = workers[place].extends.clone();
         seen.push(name);
     }
-    Ok((worker, preset))
+    Ok(worker)
 }
 
 /// Keys that a worker does not inherit.

@@ -38,7 +38,7 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-use crate::model::{AdvisoryScope, Client, ConsulToken, FaultKind, Library, Lock, Wait};
+use crate::model::{AdvisoryScope, Client, ConsulToken, FaultKind, Lock, Wait};
 use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
@@ -47,7 +47,7 @@ mod generated {
 
     include!(concat!(env!("OUT_DIR"), "/products.rs"));
 }
-use self::generated::{DEFAULTS, EXTENDED, PASS_TOKEN, PRESETS, SAMPLES, SERVICES, SIGNS};
+use self::generated::{DEFAULTS, PASS_TOKEN, PRESETS, SAMPLES, SERVICES, SIGNS};
 
 /// A client library or a lock service.
 #[derive(Debug)]
@@ -219,7 +219,7 @@ impl Lock {
 impl Client<'_> {
     /// Returns the preset that the worker's key `client` names.
     pub fn preset(&self) -> Option<Preset> {
-        self.scenario.preset_of(self.worker)
+        self.worker.client
     }
 
     /// Returns true if the worker has this behavior of its library. A worker with its own handling of SIGTERM keeps that.
@@ -237,8 +237,7 @@ impl Client<'_> {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }
         };
-        // The name of a preset outside `Library` does not affect a run.
-        let product = self.worker.client.map_or(self.lock.product(), Library::product);
+        let product = self.worker.client.map_or(self.lock.product(), Preset::product);
         applies && product.fixed_behavior.contains(&behavior)
     }
 

@@ -1,40 +1,22 @@
-//! The presets that the key `client` can name, and the one that a worker has.
+//! The presets that the key `client` can name. The build makes a variant of [`Preset`] for each file in `products`.
+//!
+//! Reading a document expands a preset into the keys of its workers and its lock.
 
 use kernel::Span;
 
-use super::{EXTENDED, PASS_TOKEN, PRESETS, Product, Role, SAMPLES, SIGNS, Setting};
-use crate::model::{Library, PresetName, Scenario, Worker};
+use super::{PASS_TOKEN, PRESETS, Product, Role, SAMPLES, SIGNS, Setting};
+use crate::model::{Scenario, Worker};
 
-/// A file in `products` that describes a client. Unlike [`Library`], the list of presets can grow.
-///
-/// Reading a document expands a preset into the keys of its workers and its lock. [`Worker::client`] then has the
-/// preset's [library](Self::library), if any, and [`Scenario::preset_of`] the preset itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Preset(pub(crate) PresetName);
+include!(concat!(env!("OUT_DIR"), "/preset.rs"));
 
 impl Preset {
-    /// Returns all presets. Those of [`Library::ALL`] come first.
+    /// Returns all presets, in the order in which lists show them.
     pub fn all() -> impl DoubleEndedIterator<Item = Self> {
-        PresetName::ALL.into_iter().map(Self)
+        Self::ALL.into_iter()
     }
 
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|preset| preset.name() == name)
-    }
-
-    pub const fn of(library: Library) -> Self {
-        Self(PresetName::ALL[library as usize])
-    }
-
-    /// Returns the name that documents and reports use.
-    pub const fn name(self) -> &'static str {
-        self.0.name()
-    }
-
-    /// Returns the library that the preset is or extends.
-    pub const fn library(self) -> Option<Library> {
-        let index = self.index();
-        if index < Library::ALL.len() { Some(Library::ALL[index]) } else { EXTENDED[index] }
     }
 
     /// Returns the product that the preset describes.
@@ -78,7 +60,7 @@ impl Preset {
     }
 
     pub(super) const fn index(self) -> usize {
-        self.0 as usize
+        self as usize
     }
 
     const fn lease(self) -> &'static Setting {
@@ -93,79 +75,19 @@ impl Preset {
     }
 }
 
-/// The methods are those of the library's [`Preset`].
-impl Library {
-    pub const fn product(self) -> &'static Product {
-        Preset::of(self).product()
-    }
-
-    pub const fn services(self) -> &'static [&'static str] {
-        Preset::of(self).services()
-    }
-
-    /// Returns the source of the behavior.
-    pub const fn source(self) -> &'static str {
-        self.product().source
-    }
-
-    pub const fn passes_token(self) -> bool {
-        Preset::of(self).passes_token()
-    }
-
-    pub const fn sample(self) -> &'static str {
-        Preset::of(self).sample()
-    }
-
-    pub const fn signs(self) -> &'static [&'static str] {
-        Preset::of(self).signs()
-    }
-
-    pub const fn ttl_min(self) -> Option<Span> {
-        Preset::of(self).ttl_min()
-    }
-
-    pub const fn ttl_max(self) -> Option<Span> {
-        Preset::of(self).ttl_max()
-    }
-}
-
-/// Returns the entry of [`Scenario::spelling`] with the name of a worker's preset. No document can state it.
-fn spelling_key(worker: &str) -> String {
-    format!("client of {worker}")
-}
-
 impl Scenario {
-    /// Returns the preset that the key `client` of one of the scenario's workers names.
+    /// Returns [`Worker::client`].
     pub fn preset_of(&self, worker: &Worker) -> Option<Preset> {
-        let library = worker.client.map(Preset::of);
-        if self.spelling.is_empty() {
-            return library;
-        }
-        let recorded = self.spelling.get(&spelling_key(&worker.name)).and_then(|name| Preset::named(name));
-        // A program can have given the worker another library since.
-        recorded.filter(|preset| preset.library() == worker.client).or(library)
+        worker.client
     }
 
     /// Returns true if any worker has a preset.
     pub fn has_preset(&self) -> bool {
-        self.worker.iter().any(|worker| self.preset_of(worker).is_some())
-    }
-
-    /// Returns true if a worker sends no token because its preset gives it none.
-    pub fn lacks_token(&self, worker: &Worker) -> bool {
-        worker.send_token == Some(false)
-            && self.preset_of(worker).is_some_and(|preset| !preset.passes_token())
+        self.worker.iter().any(|worker| worker.client.is_some())
     }
 
     /// Returns the [server](Preset::server) of the first worker with a preset.
     pub fn own_server(&self) -> Option<&'static str> {
-        self.worker.iter().find_map(|worker| self.preset_of(worker))?.server()
-    }
-
-    /// Records the preset of a worker, if [`Worker::client`] cannot hold it.
-    pub(super) fn record_preset(&mut self, worker: &str, preset: Preset) {
-        if preset.library().map(Preset::of) != Some(preset) {
-            self.spelling.insert(spelling_key(worker), preset.name().to_owned());
-        }
+        self.worker.iter().find_map(|worker| worker.client)?.server()
     }
 }

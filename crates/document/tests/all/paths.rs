@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use document::model::Library;
+use document::product::Preset;
 use document::{Document, EditError, FaultKey, Owner, Path, ValueChange, WorkerKey, skip_invalid};
 use serde_json::Value;
 
@@ -47,7 +47,7 @@ fn the_keys_are_those_of_the_schema() {
 
 #[test]
 fn the_settings_of_presets_have_known_keys() {
-    for setting in Library::ALL.iter().flat_map(|library| library.product().settings()) {
+    for setting in Preset::ALL.iter().flat_map(|library| library.product().settings()) {
         let path = Path::of_setting(setting.key, "a");
         assert!(path.owner().keys().contains(&path.key()), "{path}");
     }

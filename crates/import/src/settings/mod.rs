@@ -3,7 +3,7 @@
 mod keys;
 mod signs;
 
-use document::model::Library;
+use document::product::Preset;
 
 use self::keys::{Key, keys, plain_value};
 use crate::formats::{Family, Lower, after, announced_settings, has_any, retry_timeout, word};
@@ -86,7 +86,7 @@ pub(crate) struct Settings {
     /// Settings that have several values.
     pub(crate) conflicts: Vec<Setting>,
     /// Program that a line names.
-    pub(crate) program: Option<Library>,
+    pub(crate) program: Option<Preset>,
     /// Kind of the lock service of Patroni, and true if only a port suggests it.
     pub(crate) service: Option<(&'static str, bool)>,
     /// Patroni's `retry_timeout`, as the timeout of a request to Consul shows it.
@@ -252,7 +252,7 @@ impl Settings {
         if key == "leaderelection" {
             self.configured = Some(Family::ClientGo);
         }
-        let service = Library::Patroni.services().iter().find(|kind| **kind == key.trim_end_matches('3'));
+        let service = Preset::Patroni.services().iter().find(|kind| **kind == key.trim_end_matches('3'));
         // The section at the top level is the one that Patroni reads.
         if let Some(kind) = service.filter(|_| block.parents.is_empty() || self.service.is_none()) {
             self.service = Some((kind, false));

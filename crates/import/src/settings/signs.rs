@@ -1,6 +1,5 @@
 //! Words by which a line names a program, a lock service or another product.
 
-use document::model::Library;
 use document::product::Preset;
 
 use crate::formats::has_any;
@@ -8,13 +7,13 @@ use crate::formats::has_any;
 /// Signs in lower case, each with its meaning. The first match counts.
 type Signs<T> = [(T, &'static [&'static str])];
 
-pub(super) const PROGRAMS: &Signs<Library> = &[
+pub(super) const PROGRAMS: &Signs<Preset> = &[
     (
-        Library::KubeScheduler,
+        Preset::KubeScheduler,
         &["starting kubernetes scheduler", "kubeschedulerconfiguration", "- kube-scheduler"],
     ),
     (
-        Library::KubeControllerManager,
+        Preset::KubeControllerManager,
         &[
             "kubecontrollermanagerconfiguration",
             "- kube-controller-manager",
@@ -22,7 +21,7 @@ pub(super) const PROGRAMS: &Signs<Library> = &[
             " controllermanager.go:",
         ],
     ),
-    (Library::CuratorLatch, &["leaderlatch", "leaderselector"]),
+    (Preset::CuratorLatch, &["leaderlatch", "leaderselector"]),
 ];
 
 /// Lock services of Patroni, each with true if the sign is only a usual port.

@@ -115,7 +115,7 @@ fn no_password_reaches_a_result_or_an_error() {
 #[test]
 fn patroni_names_its_lock_service() {
     let log = "14:03:00 INFO: no action. I am (a), the leader with the lock\n14:03:30 INFO: Demoting self (offline)";
-    for kind in document::model::Library::Patroni.services() {
+    for kind in document::product::Preset::Patroni.services() {
         let traceback = format!("{log}\n  File \"patroni/dcs/{kind}.py\", line 1");
         for import in [read(&[("log", log), ("yml", &PATRONI.replace("consul", kind))]), one(&traceback)] {
             assert_eq!(value(&import, "lock.kind"), *kind);

@@ -104,8 +104,8 @@ fn a_waiting_worker_without_a_handler_stays_in_the_queue() {
 fn a_token_is_passed() {
     each("passes_token", &[], |word, Run { scenario, .. }| match word {
         "yes" => !has_no_token(scenario),
-        "own_code" => !scenario.lacks_token(&scenario.worker[0]),
-        _ => scenario.lacks_token(&scenario.worker[0]),
+        "own_code" => !scenario.worker[0].lacks_token(),
+        _ => scenario.worker[0].lacks_token(),
     });
 }
 

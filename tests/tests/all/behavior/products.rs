@@ -1,6 +1,6 @@
 //! Presets that are only a file, and the models that stand for other products.
 
-use document::model::{Client, GiveUp, Library, Scenario};
+use document::model::{Client, GiveUp};
 use document::new_document::{LockChoice, STORES, System, Workload};
 use document::product::Preset;
 use document::remedies::RemedyKind;
@@ -11,9 +11,16 @@ use scenario::{Run, simulate};
 
 use super::{error, run};
 
-fn outside_library() -> impl Iterator<Item = Preset> {
-    Preset::all().skip(Library::ALL.len())
-}
+/// Presets that need no code, each with the preset whose fixed behavior it has.
+const ONLY_A_FILE: [(Preset, Option<Preset>); 7] = [
+    (Preset::AzureBlobLease, None),
+    (Preset::Hangfire, None),
+    (Preset::NatsKv, None),
+    (Preset::Oban, None),
+    (Preset::Quartz, None),
+    (Preset::ShedlockMongodb, Some(Preset::Shedlock)),
+    (Preset::SidekiqUniqueJobs, None),
+];
 
 fn with_pause(preset: Preset) -> Document {
     let mut document = explore::preset(preset.name()).unwrap();
@@ -29,12 +36,11 @@ fn trace(run: &Run) -> String {
 
 #[test]
 fn the_name_of_a_preset_does_not_affect_the_trace() {
-    assert!(outside_library().count() >= 7);
-    for preset in outside_library() {
+    for (preset, base) in ONLY_A_FILE {
         let named = with_pause(preset).scenario().unwrap();
-        let unnamed = Scenario { spelling: kernel::Map::new(), ..named.clone() };
-        assert_eq!(named.preset_of(&named.worker[1]), Some(preset));
-        assert_eq!(unnamed.preset_of(&unnamed.worker[1]), preset.library().map(Preset::of));
+        assert_eq!(named.worker[1].client, Some(preset));
+        let mut unnamed = named.clone();
+        unnamed.worker.iter_mut().for_each(|worker| worker.client = base);
         assert_eq!(trace(&simulate(&named)), trace(&simulate(&unnamed)), "{}", preset.name());
     }
 }
@@ -52,24 +58,21 @@ worker = [
 #[test]
 fn each_worker_has_the_preset_that_it_states_or_inherits() {
     let scenario = untitled(MIXED, &[]).scenario().unwrap();
-    let of = |worker| (scenario.preset_of(worker).unwrap().name(), worker.client);
-    let shedlock = Some(Library::Shedlock);
     assert_eq!(
-        scenario.worker.iter().map(of).collect::<Vec<_>>(),
-        [("shedlock-mongodb", shedlock), ("shedlock", shedlock), ("nats-kv", None), ("nats-kv", None)]
+        scenario.worker.iter().map(|worker| worker.client.unwrap()).collect::<Vec<_>>(),
+        [Preset::ShedlockMongodb, Preset::Shedlock, Preset::NatsKv, Preset::NatsKv]
     );
 }
 
 #[test]
-fn a_document_cannot_state_the_record_of_a_preset_or_use_one_on_another_service() {
-    let recorded = untitled(&format!("spelling = {{ 'client of A' = 'oban' }}{MIXED}"), &[]).scenario();
-    assert!(recorded.unwrap_err().0[0].path.starts_with("spelling"));
+fn a_document_cannot_use_a_preset_on_another_service() {
     assert!(error(MIXED, &[("worker.C.client", "oban")]).contains("worker.C.client"));
 }
 
 #[test]
 fn the_answers_name_the_products_own_server() {
-    for preset in outside_library().filter(|preset| preset.server().is_some()) {
+    for preset in ONLY_A_FILE.map(|(preset, _)| preset).into_iter().filter(|preset| preset.server().is_some())
+    {
         let document = with_pause(preset);
         let scenario = document.scenario().unwrap();
         let run = simulate(&scenario).explained();

@@ -62,7 +62,7 @@ fn patroni_takes_its_lock_back_on_every_service_and_a_replica_follows_within_the
         ]
         fault = [{ id = "f", kind = "partition", from = "A", to = "lock", at = "19s", for = "12s" }]
     "#;
-    for kind in document::model::Library::Patroni.services() {
+    for kind in document::product::Preset::Patroni.services() {
         let on = [("lock.kind", *kind), ("lock.ttl", "30s")];
         let demoted = run(text, &on);
         assert!(

@@ -246,8 +246,12 @@ fn a_job_that_hangs_keeps_every_lock_that_is_renewed() {
 #[test]
 fn a_client_that_gives_up_early_loses_its_lock_only_in_a_longer_outage() {
     let mut accepted = 0;
-    let is_of_service =
-        |lock: &&LockChoice| lock.library().is_none() && lock.has_lease() && lock.name != "raft";
+    let presets = ["azure-blob-lease", "hangfire", "nats-kv", "oban", "quartz", "sidekiq-unique-jobs"];
+    let is_of_service = |lock: &&LockChoice| {
+        lock.preset().is_none_or(|preset| presets.contains(&preset.name()))
+            && lock.has_lease()
+            && lock.name != "raft"
+    };
     for lock in LockChoice::all().iter().filter(is_of_service) {
         let mut system = system(lock.workload, &lock.name, "60s", "");
         (system.lease, system.give_up) = ("40s".to_owned(), Some(Span::from_secs(8)));

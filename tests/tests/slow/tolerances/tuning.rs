@@ -1,7 +1,7 @@
 //! Settings, their rules, and the searches over them.
 
 use document::Document;
-use document::model::Library;
+use document::product::Preset;
 use explore::{Figure, Goals, Settings, TradeOffSearch, TuneSearch, Tuning};
 use fencepost_tests::sweeps;
 use kernel::Span;
@@ -49,7 +49,7 @@ fn no_setting_changes_another_one() {
 
 #[test]
 fn patroni_has_the_same_settings_with_every_service() {
-    for kind in Library::Patroni.services() {
+    for kind in Preset::Patroni.services() {
         let settings = Settings::of(&preset("patroni", &[("lock.kind", kind)])).unwrap();
         assert_eq!(settings.values()[..3], secs([30, 10, 10]), "{kind}");
         let formats: Vec<&str> =

@@ -36,7 +36,7 @@ impl Linter<'_> {
     /// Finds the first worker with the preset of an older version, unless it chooses the behavior itself.
     fn outdated_preset(&mut self) {
         let first = self.scenario.worker.iter().find_map(|worker| {
-            let outdated = self.scenario.preset_of(worker)?.product().outdated.as_ref()?;
+            let outdated = worker.client?.product().outdated.as_ref()?;
             let path = Path::worker(&worker.name, WorkerKey::CLIENT);
             (!self.document.states(self.scenario, worker, outdated.unless)).then_some((path, outdated.text))
         });

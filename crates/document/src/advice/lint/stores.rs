@@ -96,8 +96,8 @@ impl<'a> Linter<'a> {
                 .scenario
                 .worker
                 .iter()
-                .find(|worker| self.scenario.lacks_token(worker))
-                .and_then(|worker| self.scenario.preset_of(worker));
+                .find(|worker| worker.lacks_token())
+                .and_then(|worker| worker.client);
             let why = match (library, lock) {
                 (Some(library), _) => format!("`{}` gives the work none", library.name()),
                 (None, Lock::None(_)) => "there is no lock service".to_owned(),
@@ -114,7 +114,7 @@ impl<'a> Linter<'a> {
         }
         for worker in holders {
             let worker_name = &worker.name;
-            if worker.send_token == Some(false) && !self.scenario.lacks_token(worker) {
+            if worker.send_token == Some(false) && !worker.lacks_token() {
                 let path = Path::worker(worker_name, WorkerKey::SEND_TOKEN);
                 let text = format!("{name} rejects every write of {worker_name}, which sends no token.");
                 self.find(Rule::TokenNotSent, &path, text, &[RemedyKind::SendToken]);

@@ -52,7 +52,7 @@ impl Linter<'_> {
     /// Finds workers that continue without a valid lease. Stores that compare versions do not need it.
     fn loss(&mut self, worker: &Worker) {
         // The libraries of queues cannot stop a handler. Other rules ask for a store that tolerates this.
-        if self.scenario.preset_of(worker).is_some() && matches!(self.scenario.lock, Lock::MessageQueue(_)) {
+        if worker.client.is_some() && matches!(self.scenario.lock, Lock::MessageQueue(_)) {
             return;
         }
         let has_versions = |store: &Store| {

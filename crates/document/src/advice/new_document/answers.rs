@@ -1,7 +1,7 @@
 //! The possible answers to the questions.
 
 use super::{Answer, Incident, LockPart, Purpose, StorePart};
-use crate::model::PresetName;
+use crate::product::Preset;
 
 macro_rules! answers {
     ($($title:literal, $about:literal => $part:expr;)*) => {

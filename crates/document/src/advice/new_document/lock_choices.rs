@@ -6,7 +6,7 @@ use kernel::Span;
 
 use super::{Answer, LOCKS, LockPart, Purpose, Workload};
 use crate::check::hints::StandIn;
-use crate::model::{KINDS, Library};
+use crate::model::KINDS;
 use crate::product::Preset;
 use format::base::nearest;
 use format::syntax::value::Table;
@@ -105,14 +105,6 @@ impl LockChoice {
         self.client
     }
 
-    /// Returns the library that the [preset](Self::preset) is or extends.
-    pub const fn library(&self) -> Option<Library> {
-        match self.client {
-            Some(preset) => preset.library(),
-            None => None,
-        }
-    }
-
     /// Returns the name of the library, as an answer to "Which library?".
     pub fn library_title(&self) -> String {
         match self.client {
@@ -134,7 +126,7 @@ impl LockChoice {
     pub fn about(&self) -> &'static str {
         if self.is_hand_written() {
             "Your own code: by default, it does not notice a lost lock, and only a leader renews."
-        } else if self.library() == Some(Library::KafkaConsumer) {
+        } else if self.client == Some(Preset::KafkaConsumer) {
             "The lease here is max.poll.interval.ms."
         } else {
             self.about
@@ -182,7 +174,6 @@ impl LockChoice {
 
     fn of_answer(answer: &Answer<LockPart>) -> Self {
         let LockPart { lock, client, takeover, purpose, .. } = answer.part;
-        let client = client.map(Preset);
         let keys: Table = lock.parse().unwrap_or_default();
         let kind = keys.get("kind").and_then(|kind| kind.as_str()).unwrap_or_default();
         let workload = match purpose {

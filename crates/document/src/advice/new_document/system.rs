@@ -11,7 +11,8 @@ use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
+use crate::model::{Client, Lock, Scenario, StoreKind, Timestamps, Wait};
+use crate::product::Preset;
 use format::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use format::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
 use format::syntax::value::Value;
@@ -339,7 +340,7 @@ impl System {
                 return Err(Problem::of_path("", "this lock has no lease", None).into());
             }
             // A Kafka consumer's heartbeats have a thread of their own, so its batch has until the next poll.
-            let is_kafka = self.lock.library() == Some(Library::KafkaConsumer);
+            let is_kafka = self.lock.preset() == Some(Preset::KafkaConsumer);
             let poll_limit = Path::worker("A", WorkerKey::RENEW_MAX_DURATION);
             let key = if is_kafka { poll_limit } else { Path::lock(LockKey::TTL) };
             document.set_value(&key, Value::String(self.lease.clone()))?;

@@ -61,11 +61,8 @@ impl<'a> Edits<'a> {
         duration: Option<Span>,
         only: Option<&'a str>,
     ) -> Self {
-        let worker = scenario
-            .worker
-            .iter()
-            .find(|worker| scenario.preset_of(worker).is_some())
-            .or(scenario.worker.first());
+        let worker =
+            scenario.worker.iter().find(|worker| worker.client.is_some()).or(scenario.worker.first());
         let (durations, changes, stores) = Default::default();
         Self {
             document,
@@ -112,8 +109,7 @@ impl<'a> Edits<'a> {
             let ancestors = std::iter::successors(Some(worker), |worker| named(worker.extends.as_ref()?));
             ancestors.last().map(|first| &first.name)
         };
-        self.scenario.preset_of(one) == self.scenario.preset_of(other)
-            && (one.program == other.program || origin(one) == origin(other))
+        one.client == other.client && (one.program == other.program || origin(one) == origin(other))
     }
 
     pub(super) fn set(&mut self, path: &Path, value: &str) {

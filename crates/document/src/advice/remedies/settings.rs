@@ -13,7 +13,7 @@ use format::syntax::value::Value;
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
 pub fn has_no_token(scenario: &Scenario) -> bool {
-    scenario.worker.iter().any(|worker| scenario.lacks_token(worker)) || !scenario.lock.issues_tokens()
+    scenario.worker.iter().any(|worker| worker.lacks_token()) || !scenario.lock.issues_tokens()
 }
 
 /// Gives each [risky setting](crate::risks) of this remedy its safe value.
@@ -77,8 +77,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         (Kind::Counter, Lock::Redis(_) | Lock::RedisReplicated(_)) => (
             LockKey::TOKEN,
             "counter",
-            has_no_token(edits.scenario)
-                && !edits.scenario.worker.iter().any(|worker| edits.scenario.lacks_token(worker)),
+            has_no_token(edits.scenario) && !edits.scenario.worker.iter().any(|worker| worker.lacks_token()),
         ),
         (Kind::Etcd, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Lab(_)) => return etcd(edits),
         (Kind::ConnectionLock, Lock::PostgresRow(_)) => {

@@ -266,7 +266,7 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
     }
     if worker.send_token == Some(false) {
         let risk = add(all, WorkerKey::SEND_TOKEN, |worker| worker.send_token = None);
-        match client.scenario.lacks_token(worker) {
+        match worker.lacks_token() {
             true => risk.cause(Sign::Fenced, "gets no token from its library"),
             false => risk.cause(Sign::Fenced, "writes without its token").remedy(Remedy::SendToken, "true"),
         };

@@ -47,7 +47,8 @@ pub use self::phrases::LockPhrases;
 pub use self::queue::*;
 pub use self::records::*;
 pub use self::sessions::*;
-use super::{Anchor, GiveUp, Library, LossAction, Worker};
+use super::{Anchor, GiveUp, LossAction, Worker};
+use crate::product::Preset;
 use format::read::Keys;
 use format::values::duration::Dur;
 
@@ -224,7 +225,7 @@ impl Lock {
         if let Some(ttl) = worker.ttl {
             lock.to_mut().set_ttl(ttl);
         }
-        if worker.client == Some(Library::Patroni) {
+        if worker.client == Some(Preset::Patroni) {
             match lock.to_mut() {
                 // Consul ends a session after twice its TTL, so Patroni asks for half of its own.
                 Self::Consul(session) => {

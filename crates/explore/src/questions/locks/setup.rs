@@ -66,7 +66,7 @@ pub(super) fn holder<'a>(document: &Document, scenario: &'a Scenario) -> Result<
 pub(super) fn common_leases<'a>(presets: impl Iterator<Item = &'a Scenario>) -> (Span, Span) {
     let (mut least, mut most) = LEASES;
     for preset in presets {
-        let (kind, library) = (preset.lock.kind(), preset.preset_of(&preset.worker[0]));
+        let (kind, library) = (preset.lock.kind(), preset.worker[0].client);
         least = least.max(kind.ttl_min.0).max(library.and_then(|it| it.ttl_min()).unwrap_or(least));
         most = most.min(kind.ttl_max.map_or(most, |most| most.0));
     }

@@ -3,7 +3,7 @@
 mod outage;
 mod session;
 
-use document::model::Library;
+use document::product::Preset;
 
 use super::compare::LENGTH_TOLERANCE;
 use super::draft::{Key, Plan};
@@ -151,7 +151,7 @@ impl Planner<'_> {
             event.kind == Kind::Stopped && (0..=self.timing.deadline + SECOND).contains(&(event.at - lost))
         };
         let stopped = self.history.of(self.incident.holder).find(ends).map(|event| event.at);
-        let releases = self.timing.client == Some(Library::KubeScheduler);
+        let releases = self.timing.client == Some(Preset::KubeScheduler);
         let with = |value: bool, stops: Millis, why: &str| {
             let key = Key::raw("renew.release_on_give_up", value.to_string()).assumed(why);
             Plan {
@@ -283,7 +283,7 @@ impl Planner<'_> {
     fn terminations(&self, at: Millis, kind: Key, start: Key) -> Vec<Plan> {
         let plan =
             self.plan("stop", self.renewal_before(at), at, vec![kind, Key::text("on", self.name()), start]);
-        let releases = matches!(self.timing.client, Some(Library::KubeScheduler | Library::Patroni));
+        let releases = matches!(self.timing.client, Some(Preset::KubeScheduler | Preset::Patroni));
         let (has_released, why) = match (self.incident.release, self.incident.next) {
             (Some(_), _) => (false, FAILED_RELEASE),
             (None, Some(next)) => {

@@ -1,6 +1,6 @@
 //! Faults that explain the lines of ZooKeeper's client.
 
-use document::model::Library;
+use document::product::Preset;
 
 use super::{AFTER_ANSWER, BY_SETTINGS, Bounded, Planner, STEP};
 use crate::model::compare::TICK;
@@ -109,7 +109,7 @@ impl Planner<'_> {
             }
         }
         let with = |plan: &Plan, keys: &[Key]| Plan { worker: keys.to_vec(), ..plan.clone() };
-        if timing.client == Some(Library::CuratorLatch) && first.is_some() {
+        if timing.client == Some(Preset::CuratorLatch) && first.is_some() {
             // A latch gives up as soon as the connection is lost.
             let at_once = [Key::text("renew.give_up", "first-error")
                 .assumed("A latch gives up when its connection is closed.")];

@@ -1,6 +1,6 @@
 //! The settings of client-go's leader election.
 
-use document::model::Library;
+use document::product::Preset;
 
 use super::{Timing, Value, because, intervals, key, most_frequent};
 use crate::history::{Event, History};
@@ -32,7 +32,7 @@ pub(super) fn timing(
     history: &History,
     incident: Option<&Incident>,
     [ttl, deadline, period]: [Option<Value>; 3],
-    program: Option<Library>,
+    program: Option<Preset>,
 ) -> Timing {
     let failures: Vec<&Event> = incident.iter().flat_map(|incident| incident.outage()).collect();
     let loss = incident.filter(|incident| incident.ending == Ending::Lost).map(|incident| incident.at);
@@ -169,13 +169,13 @@ pub(super) fn timing(
         ),
     });
     let of_lease = match history.lock.as_deref() {
-        Some("kube-system/kube-scheduler") => Some(Library::KubeScheduler),
-        Some("kube-system/kube-controller-manager") => Some(Library::KubeControllerManager),
+        Some("kube-system/kube-scheduler") => Some(Preset::KubeScheduler),
+        Some("kube-system/kube-controller-manager") => Some(Preset::KubeControllerManager),
         _ => None,
     };
     let program = of_lease.or(program.filter(|program| program.services() == ["kubernetes"]));
     let client = match program {
-        Some(Library::KubeScheduler) => Key::text("client", "kube-scheduler"),
+        Some(Preset::KubeScheduler) => Key::text("client", "kube-scheduler"),
         Some(_) => Key::text("client", "kube-controller-manager"),
         None => Key::text("client", "controller-runtime")
             .assumed("No input names the program. Programs differ in when they release the lease."),
@@ -191,7 +191,7 @@ pub(super) fn timing(
         period: period.0,
         deadline: deadline.0,
         timeout,
-        client: program.or(Some(Library::ControllerRuntime)),
+        client: program.or(Some(Preset::ControllerRuntime)),
         lock: vec![
             Key::text("kind", "kubernetes"),
             key("ttl", ttl),

@@ -4,7 +4,7 @@ mod client_go;
 mod patroni;
 mod zookeeper;
 
-use document::model::Library;
+use document::product::Preset;
 
 use self::client_go::LEASE_SETTINGS;
 use super::draft::Key;
@@ -24,7 +24,7 @@ pub(crate) struct Timing {
     pub(crate) deadline: Millis,
     /// Time for which the first attempt waits for an answer.
     pub(crate) timeout: Millis,
-    pub(crate) client: Option<Library>,
+    pub(crate) client: Option<Preset>,
     pub(super) lock: Vec<Key>,
     pub(super) worker: Vec<Key>,
     /// Settings that an input states: "LeaseDuration 15 s".

@@ -1,6 +1,7 @@
 //! The settings of Patroni.
 
-use document::model::{Library, PatroniTimeouts};
+use document::model::PatroniTimeouts;
+use document::product::Preset;
 
 use super::zookeeper::tick;
 use super::{Timing, Value, because, intervals, key, most_frequent};
@@ -160,7 +161,7 @@ pub(super) fn timing(
         period: period.0,
         deadline: deadline.0,
         timeout,
-        client: Some(Library::Patroni),
+        client: Some(Preset::Patroni),
         lock,
         worker: vec![
             Key::text("client", "patroni"),

@@ -1,6 +1,6 @@
 //! The settings of a session of ZooKeeper.
 
-use document::model::Library;
+use document::product::Preset;
 
 use super::{Timing, Value, because, key};
 use crate::formats::Nuance;
@@ -155,7 +155,7 @@ fn session_timeout(history: &History, incident: Option<&Incident>, requested: Op
     })
 }
 
-pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Option<Library>) -> Timing {
+pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Option<Preset>) -> Timing {
     let request = match incident {
         Some(incident) => {
             request_for(&history.requests, incident.failures.first().unwrap_or(&incident.event))
@@ -183,7 +183,7 @@ pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Op
     }
     let (timeout, period) = (ttl.0 * 2 / 3, (ttl.0 / 3).min(10 * SECOND));
     let lock = vec![Key::text("kind", "zookeeper"), key("ttl", ttl.clone()), tick(ttl.0)];
-    let client = program.filter(|program| *program == Library::CuratorLatch);
+    let client = program.filter(|program| *program == Preset::CuratorLatch);
     let (worker, gives_up_after) = match client {
         Some(_) => (Key::text("client", "curator-latch").assumed("A line names LeaderLatch or LeaderSelector."), timeout),
         None => (

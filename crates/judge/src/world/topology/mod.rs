@@ -254,9 +254,7 @@ fn add_processes(scenario: &Scenario) -> Topology {
     }
     for worker in &scenario.worker {
         let process = topology.add(&worker.name, worker.host.as_deref(), Group::Workers);
-        topology
-            .without_tokens
-            .extend((scenario.lacks_token(worker) && scenario.lock.is_plain()).then_some(process));
+        topology.without_tokens.extend((worker.lacks_token() && scenario.lock.is_plain()).then_some(process));
         topology.scheduled.extend(worker.every.map(|_| process));
         let shutdown = worker.shutdown.iter().flatten().rev();
         for step in shutdown.skip_while(|step| matches!(step, Step::Release(_))) {

@@ -136,7 +136,7 @@ impl Tester<'_> {
 
     /// Leaves a library that makes a certain number of attempts only the first one.
     fn retries(&mut self, scenario: &Scenario) -> Option<Assumption> {
-        let worker = scenario.worker.iter().find(|worker| scenario.preset_of(worker).is_some())?;
+        let worker = scenario.worker.iter().find(|worker| worker.client.is_some())?;
         let renew = worker.renew.as_ref()?;
         let (key, attempts, without_retry, purpose) = if let Some(attempts) = renew.max_failures {
             ("renew.max_failures", attempts, "1", "renew its lease")
@@ -149,8 +149,7 @@ impl Tester<'_> {
         if !has_faults || attempts <= 1 || self.document.states(scenario, worker, key) {
             return None;
         }
-        let users =
-            scenario.worker.iter().filter(|other| scenario.preset_of(other) == scenario.preset_of(worker));
+        let users = scenario.worker.iter().filter(|other| other.client == worker.client);
         let names: Vec<String> = users.map(|user| user.name.clone()).collect();
         let paths = self.document.paths_for(&names, key).into_iter();
         let Damage { changes, summary, .. } =

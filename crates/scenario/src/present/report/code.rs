@@ -84,8 +84,7 @@ fn filled_samples(scenario: &Scenario) -> Vec<FilledSample> {
     };
     let mut all = Vec::new();
     if let Some(worker) = worker
-        && let Some(lock @ LockSample { sample, .. }) =
-            samples::of_lock(&scenario.lock, scenario.preset_of(worker))
+        && let Some(lock @ LockSample { sample, .. }) = samples::of_lock(&scenario.lock, worker.client)
     {
         all.push(fill(sample, "", differences::of_lock(lock, &Client::of(scenario, worker))));
     }
@@ -212,7 +211,7 @@ fn shedlock_provider(lock: &Lock) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use document::model::Library;
+    use document::product::Preset;
 
     use super::*;
 
@@ -298,7 +297,7 @@ mod tests {
 
     #[test]
     fn each_sample_of_a_preset_exists() {
-        for library in Library::ALL.into_iter().filter(|library| !library.sample().is_empty()) {
+        for library in Preset::ALL.into_iter().filter(|library| !library.sample().is_empty()) {
             let lock = format!("kind = '{}', ttl = '60s'", library.services()[0]);
             check(&lock, &format!("client = '{}'", library.name()), &[]);
         }

@@ -2,9 +2,10 @@
 
 use document::lint::requires_tokens;
 use document::model::{
-    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Library, Lock, PutCondition, Repeat,
-    Scenario, Step, Store, StoreKind, TimeoutAction, Wait, Worker,
+    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Lock, PutCondition, Repeat, Scenario, Step,
+    Store, StoreKind, TimeoutAction, Wait, Worker,
 };
+use document::product::Preset;
 use document::remedies::has_no_token;
 use kernel::Span;
 
@@ -37,11 +38,11 @@ fn ignored(table: &str, keys: &[&str]) -> Option<String> {
 
 fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
     let &Client { scenario, worker, .. } = client;
-    let is_shedlock = worker.client == Some(Library::Shedlock);
+    let is_shedlock = worker.client == Some(Preset::Shedlock);
     let is_script = matches!(sample.sample.file.rsplit('.').next(), Some("sh" | "sql"));
     let sample_renews = match worker.client {
-        Some(Library::Shedlock) => has_keep_alive(client),
-        Some(Library::Redisson | Library::Redisson4) => client.renews,
+        Some(Preset::Shedlock) => has_keep_alive(client),
+        Some(Preset::Redisson | Preset::Redisson4) => client.renews,
         _ => true,
     };
     let checks_owner = worker.release_checks_owner != Some(false);
@@ -55,14 +56,14 @@ fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
     let has_token = !has_no_token(scenario) && scenario.store.iter().any(requires_tokens);
     let releases = worker.release_on_terminate != Some(false);
     let restarts =
-        worker.on_lock_loss == Some(FailureAction::Restart) && worker.client != Some(Library::Patroni);
+        worker.on_lock_loss == Some(FailureAction::Restart) && worker.client != Some(Preset::Patroni);
     let is_program = matches!(
         worker.client,
         Some(
-            Library::ConsulLock
-                | Library::ControllerRuntime
-                | Library::KubeScheduler
-                | Library::KubeControllerManager
+            Preset::ConsulLock
+                | Preset::ControllerRuntime
+                | Preset::KubeScheduler
+                | Preset::KubeControllerManager
         )
     );
     holding(&[
@@ -93,7 +94,7 @@ fn lock_steps(worker: &Worker) -> Vec<&'static str> {
     let release = steps.iter().rposition(|step| matches!(step, Step::Release(_)));
     let last_write = steps.iter().rposition(|step| matches!(step, Step::Write(_) | Step::Finish(_)));
     let is_early = release.is_some() && release < last_write;
-    let keeps = release.is_none() && worker.client != Some(Library::Patroni);
+    let keeps = release.is_none() && worker.client != Some(Preset::Patroni);
     holding(&[
         (steps.iter().any(|step| matches!(step, Step::Check(_))), "leaves the step `check` to your work"),
         (is_early || keeps, "holds the lock for as long as the work lasts"),
@@ -102,10 +103,10 @@ fn lock_steps(worker: &Worker) -> Vec<&'static str> {
 
 fn lock_keys(client: &Client<'_>) -> Vec<&'static str> {
     let library = client.worker.client;
-    let is_redlock = library == Some(Library::NodeRedlock);
-    let is_patroni = library == Some(Library::Patroni);
+    let is_redlock = library == Some(Preset::NodeRedlock);
+    let is_patroni = library == Some(Preset::Patroni);
     let is_ignored = |key: &&str| match *key {
-        "timestamps" => library != Some(Library::Shedlock),
+        "timestamps" => library != Some(Preset::Shedlock),
         "takeover" => !is_patroni,
         key => KEYS_OF_REQUESTS.contains(&key),
     };
@@ -140,15 +141,15 @@ fn worker_keys(client: &Client<'_>) -> Vec<&'static str> {
     let Client { scenario, worker, renew, .. } = client;
     let plain = worker.with_usual_renewals(&scenario.lock);
     let usual = Client::of(scenario, &plain);
-    let is_patroni = worker.client == Some(Library::Patroni);
+    let is_patroni = worker.client == Some(Preset::Patroni);
     let derives_interval = matches!(scenario.lock, Lock::Zookeeper(_) | Lock::Kubernetes(_))
         || matches!(
             worker.client,
-            Some(Library::EtcdMutex | Library::Redisson | Library::Redisson4 | Library::Shedlock)
+            Some(Preset::EtcdMutex | Preset::Redisson | Preset::Redisson4 | Preset::Shedlock)
         );
     holding(&[
         (worker.every.is_some(), "every"),
-        (worker.hold_at_least.is_some() && worker.client != Some(Library::Shedlock), "hold_at_least"),
+        (worker.hold_at_least.is_some() && worker.client != Some(Preset::Shedlock), "hold_at_least"),
         (worker.sidecar.is_some() && !is_patroni, "sidecar"),
         (worker.identity.is_some(), "identity"),
         (worker.shutdown.is_some(), "shutdown"),
