@@ -1,5 +1,6 @@
 //! `fencepost run`: runs a scenario and reports the result.
 
+use document::model::Feature;
 use std::fmt::Write as _;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
@@ -7,7 +8,7 @@ use std::path::Path;
 use anyhow::{Result, bail};
 use document::Document;
 use document::lint::Rule;
-use document::model::{Fault, FaultKind, Lock, Scenario};
+use document::model::{Fault, FaultKind, Scenario};
 use document::text::instant;
 use files::{OutputFile, Protected};
 use kernel::SimTime;
@@ -82,8 +83,10 @@ fn missing_tokens(document: &Document, scenario: &Scenario) -> Option<String> {
 fn missing_replica(scenario: &Scenario) -> Option<String> {
     let is_failover = |fault: &Fault| fault.enabled() && fault.kind() == FaultKind::Failover;
     let warning = r#"`redis` has no replica, so a failover only stops its server. In `lock`, write `kind = "redis-replicated"`."#;
-    (matches!(scenario.lock, Lock::Redis(_)) && scenario.fault.iter().any(is_failover))
-        .then(|| warning.to_owned())
+    (scenario.lock.has(Feature::ReplicasInOtherKind)
+        && scenario.lock.kind().nodes_max == 1
+        && scenario.fault.iter().any(is_failover))
+    .then(|| warning.to_owned())
 }
 
 /// Returns the value of `--format` that the extension of a file suggests.

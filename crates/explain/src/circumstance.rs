@@ -1,6 +1,7 @@
 //! Finds a state of a run that helps to see why a fault changes nothing.
 
-use document::model::{FaultKind, Lock, StoreKind};
+use document::LockKey;
+use document::model::{FaultKind, StoreKind};
 use judge::assessment::Assessor;
 use judge::facts::{Block, Ending, FaultTarget, Lease, hit_by};
 use judge::verdict::Activity;
@@ -92,7 +93,7 @@ impl Target<'_> {
     fn of_clock(&self, is_jump: bool) -> Option<Circumstance> {
         let (scenario, facts, process) =
             (self.assessor.scenario, self.assessor.activity.facts, self.member.process);
-        let clock = DecidingClock::in_facts(&scenario.lock, facts);
+        let clock = DecidingClock::of(&scenario.lock);
         let has_deadlines = facts.leases.iter().any(|lease| !lease.deadlines.is_empty());
         match self.member.group {
             Group::Stores => {
@@ -104,8 +105,7 @@ impl Target<'_> {
                 (!has_timeouts).then_some(Circumstance::StoreReadsNoClock(process))
             }
             Group::LockService if clock.owner == ClockOwner::Waiter => {
-                let deletes =
-                    matches!(&scenario.lock, Lock::DynamodbItem(table) if table.deleted_after.is_some());
+                let deletes = scenario.lock.timer(LockKey::DELETED_AFTER).is_some();
                 (!deletes).then_some(Circumstance::WaiterDecides(process))
             }
             Group::LockService => {

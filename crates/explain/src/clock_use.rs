@@ -32,7 +32,7 @@ impl ClockUse {
 
     fn by(run: &Assessor<'_>, test: &FaultTest, member: &Member) -> Option<Self> {
         let Activity { facts, topology, .. } = run.activity;
-        let clock = DecidingClock::in_facts(&run.scenario.lock, facts);
+        let clock = DecidingClock::of(&run.scenario.lock);
         let is_drift = topology.fault(test.fault).kind == FaultKind::ClockDrift;
         let first = test.comparison.changes.first()?.earlier();
         let is_lapse = |entry: Entry| {
@@ -110,7 +110,7 @@ impl LeaseClock {
             let is_on_server = topology.group(Group::LockService).any(|server| is_hit(server.process));
             return (!is_on_server).then_some(Self::Term);
         }
-        let clock = DecidingClock::in_facts(&run.scenario.lock, facts);
+        let clock = DecidingClock::of(&run.scenario.lock);
         // A waiter compares its wall clock with that of another host, so an error counts for good.
         let is_lasting = clock.is_wall && clock.owner == ClockOwner::Waiter;
         let is_during =

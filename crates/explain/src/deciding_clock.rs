@@ -1,8 +1,9 @@
 //! The clock by which a lease is over.
 
-use document::model::{Client, ClockKind, Lock, Scenario, Takeover};
+use document::model::Expiry;
+use document::model::{Client, Lock, Scenario};
 use document::product::FixedBehavior;
-use judge::facts::{Facts, is_timed_by_workers};
+use judge::facts::Facts;
 use judge::world::topology::{Group, Topology};
 use kernel::{ProcessId, SimTime};
 
@@ -25,20 +26,14 @@ pub struct DecidingClock {
 }
 
 impl DecidingClock {
-    pub fn in_facts(lock: &Lock, facts: &Facts) -> Self {
-        if matches!(lock, Lock::PostgresAdvisory(_) | Lock::None(_)) || lock.never_expires() {
-            return Self { owner: ClockOwner::Nobody, is_wall: false };
-        }
-        let owner = if is_timed_by_workers(lock) { ClockOwner::Waiter } else { ClockOwner::Server };
-        let is_wall = match lock {
-            // The deadlines of these services do not tell which clock counts.
-            Lock::Kubernetes(lock) => lock.takeover != Takeover::Unchanged,
-            Lock::DynamodbLockClient(lock) => lock.takeover != Takeover::Unchanged,
-            Lock::Etcd(lock) => lock.clock == ClockKind::Wall,
-            Lock::DynamodbItem(_) | Lock::PostgresRow(_) => true,
-            _ => facts.leases.iter().flat_map(|lease| &lease.deadlines).any(|deadline| deadline.on_wall),
+    pub fn of(lock: &Lock) -> Self {
+        let expiry = if lock.never_expires() { Expiry::Never } else { lock.expiry() };
+        let owner = match expiry {
+            Expiry::Never => ClockOwner::Nobody,
+            Expiry::Server(_) => ClockOwner::Server,
+            Expiry::Observed(_) | Expiry::Timestamp { .. } | Expiry::WaitedOut => ClockOwner::Waiter,
         };
-        Self { owner, is_wall }
+        Self { owner, is_wall: expiry.is_by_wall_clock() }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Changes of the leader, and their meaning for the subject's lock.
 
-use document::model::{FaultKind, Lock, Reads, Shape};
+use document::model::Feature;
+use document::model::{FaultKind, Reads, Shape};
 use judge::assessment::Assessor;
 use judge::facts::{
     Block, Campaign, Deadline, DeadlineBy, Ending, FaultTarget, LeaderTerm, LeaseFate, failovers,
@@ -30,7 +31,7 @@ pub struct NewLeader<'a> {
 
 /// Returns true if the service answers a request for a lock only after a majority has stored the grant.
 pub(crate) fn commits_by_majority(run: &Assessor<'_>) -> bool {
-    let can_answer_alone = matches!(run.scenario.lock, Lock::Felix(_));
+    let can_answer_alone = run.scenario.lock.has(Feature::AnswersAlone);
     matches!(run.activity.topology.shape, Shape::ReplicatedLog { .. }) && !can_answer_alone
 }
 
@@ -153,9 +154,9 @@ impl<'a> Explainer<'a> {
 
     /// Returns the subject's node and its way to confirm that it leads, if leadership is the lock.
     pub(crate) fn own_node(&self) -> Option<(ProcessId, Reads)> {
-        let Lock::Raft(raft) = &self.scenario.lock else { return None };
+        let reads = self.scenario.lock.confirmation()?;
         let token = self.subject.lease?.token?;
-        Some((self.facts.leader_terms.iter().find(|term| term.term == token)?.process, raft.reads))
+        Some((self.facts.leader_terms.iter().find(|term| term.term == token)?.process, reads))
     }
 
     /// Returns the last instant before the outcome at which the subject's node confirmed its leadership from a leader lease,

@@ -52,7 +52,7 @@ impl<'a> Explainer<'a> {
     /// Returns the reading by which a server ended the subject's lease, or a waiting worker took it over.
     pub(crate) fn reading_at_end(&self) -> Option<Reading> {
         let lease = self.subject.lease?;
-        let clock = DecidingClock::in_facts(&self.scenario.lock, self.facts);
+        let clock = DecidingClock::of(&self.scenario.lock);
         let (at, ending) = lease.end(self.activity.end)?;
         let process = match (clock.owner, ending) {
             (ClockOwner::Server, Ending::Expired) if self.topology.has_grant_copies => {

@@ -6,7 +6,7 @@ use actors::Actor;
 use actors::types::{Note, SimTypes};
 use document::Dur;
 use document::limits::HORIZON_MAX;
-use document::model::{Fault, Lock, Scenario, time_in};
+use document::model::{Fault, Scenario, time_in};
 use kernel::{FaultId, Health, Plan, Record, RecordKind, SimTime, Span, Trace, World};
 
 use super::cancel;
@@ -370,10 +370,7 @@ impl Trial {
             .faults
             .iter()
             .flat_map(|fault| [fault.span, fault.after.as_ref().map(|(_, plus)| *plus)]);
-        let lease = match lock {
-            Lock::MessageQueue(queue) => lease + queue.longest_check_delay(lease),
-            _ => lease,
-        };
+        let lease = lease + lock.longest_check_delay(lease);
         let all = lengths.flatten().chain(delays).fold(lease + lock.delay().0, |sum, length| sum + length);
         let programs = worker.iter().filter(|_| with_programs).filter_map(|worker| worker.program.as_deref());
         programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))

@@ -1,6 +1,7 @@
 //! Lock services and their clients.
 //!
-//! Each service is a module with two halves. The *server half* does what the real system does. The
+//! Each service is a module, whose file `kind.rs` has its settings and answers all questions about it: [`Lock`].
+//! It has two halves. The *server half* does what the real system does. The
 //! *client half* is the library that a worker embeds: it renews the lease, computes the stop time,
 //! decides when to give up, waits for the lock and releases it. Most real bugs are in the client
 //! half, so its behavior is configurable: [`Policy`].
@@ -40,13 +41,10 @@ pub mod service;
 pub mod zookeeper;
 
 pub use client::{Client, ClientConfig, ClientTimer, ClientTypes, majority};
-pub use kinds::{
-    AnyReplica, AnyService, ClientKind, Disk, HolderQuery, HolderState, Msg, Peer, Reply, Request,
-    RequestPurpose, Server, ServerConfig, ServerTimer, ServerTypes, Write,
-};
+pub use kinds::*;
 pub use names::{EntrySummary, Logged};
 pub use note::{Acquired, ClockReading, DeadlineBasis, EndReason, Freed, Granted, Note, ServerNote};
-pub use policy::{Anchor, Backoff, ClockKind, GiveUp, LostClaim, Policy, Wait};
+pub use policy::{Anchor, Backoff, ClientDefaults, ClockKind, GiveUp, LossAction, LostClaim, Policy, Wait};
 
 use std::fmt;
 use std::rc::Rc;

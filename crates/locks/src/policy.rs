@@ -1,48 +1,55 @@
 //! Configurable behavior of a client library.
 
+use format::{Dur, Read};
 use kernel::{ProcessId, Span};
 
-/// Time from which a holder counts its lease.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// Instant from which a worker counts its lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
 pub enum Anchor {
-    /// Send time of the request. This is never later than the server's count, which starts when the
-    /// request is applied.
+    /// The instant at which the client sent the request.
     Sent,
-    /// Arrival time of the answer, which can be a round trip later than the server's count. etcd's
-    /// client does this (`client/v3/lease.go`).
+    /// The instant at which the client received the answer: up to one round trip too late.
+    // etcd's client does this (`client/v3/lease.go`).
     Received,
-    /// Send time of the request. A renewal that starts late moves the stop time by its delay, even if
-    /// the stop time has passed: client-go counts its RenewDeadline from the start of an attempt.
+    /// As "sent", but a renewal that starts late postpones the stop time by its delay. Default with
+    /// Kubernetes, whose RenewDeadline counts from the start of an attempt.
     Attempt,
-    /// Send time of the request, until a renewal fails. Then the whole lease counts again from the
-    /// time at which the client noticed the failure (Curator's `ConnectionStateManager`).
+    /// As "sent", until a renewal fails. Then the whole lease counts again from the instant at which the
+    /// client noticed the failure, as in Curator.
+    // See its `ConnectionStateManager`.
     Failure,
-    /// Start of the first attempt to acquire the lock, so that the wait shortens the first lease. Renewals
-    /// count from their requests.
+    /// As "sent", but the first lease counts from the first attempt to acquire the lock, so that the wait
+    /// shortens it.
     FirstAttempt,
 }
 
 /// Clock of a host.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
 pub enum ClockKind {
-    /// Monotonic clock, which is never set.
+    /// The monotonic clock, which never jumps.
     Monotonic,
-    /// Wall clock. Wrong, but common.
+    /// The wall clock, which can jump.
     Wall,
 }
 
-/// Time at which a holder that cannot renew gives up the lock by itself.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// Condition under which a worker that cannot renew gives up the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
 pub enum GiveUp {
-    /// At its stop time: anchor + lease − margin.
+    /// Its stop time has passed: the anchor plus the lease minus the margin.
     StopTime,
-    /// At the end of the lease: anchor + lease.
+    /// The deadline of the lease has passed: the anchor plus the lease.
     Deadline,
-    /// At this time after the anchor, whatever the length of the lease.
-    After(Span),
-    /// At the first failed renewal.
+    /// The first renewal has failed.
     FirstError,
-    /// Never. The holder stops only when the service reports the loss.
+    /// This time has passed since the anchor, whatever the length of the lease: `{ after = "2m" }`.
+    After(Dur),
+    /// None: the worker never gives up the lock by itself.
     Never,
 }
 
@@ -57,34 +64,60 @@ pub enum Wait {
     Queue,
 }
 
-/// Treatment of a claim whose answer was lost, so that the client may hold the lock without knowing.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// Treatment of a lock that a worker may have acquired without knowing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
 pub enum LostClaim {
-    /// Releases the lock before the next attempt.
+    /// The worker releases it before the next attempt.
     Release,
-    /// Leaves it. If the claim succeeded, the lock stays taken until the lease expires or the
+    /// The worker leaves it. If the claim succeeded, the lock stays taken until the lease expires or the
     /// connection is closed.
     Leave,
-    /// Sends it again. If the first one succeeded, the client waits for its own lock.
-    Resend,
+    /// The worker sends the claim again. If the first one succeeded, it waits for its own lock: with ZooKeeper,
+    /// for as long as its session lives.
+    Retry,
 }
 
 /// Pause between attempts to reconnect, which grows with each refused connection.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
 pub struct Backoff {
     /// First pause.
-    pub initial: Span,
-    /// Length of each further pause, in percent of the one before.
+    pub initial: Dur,
+    /// Length of each further pause, in percent of the one before: 100 to 1000.
     pub percent: u32,
-    pub max: Span,
+    /// Longest pause.
+    pub max: Dur,
 }
 
-impl Backoff {
-    /// Creates a back-off.
-    pub fn new(initial: Span, percent: u32, max: Span) -> Self {
-        Self { initial, percent, max }
-    }
+/// Reaction of a client library to an answer that the lease is gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum LossAction {
+    /// Reports the loss to the worker, which reacts with `on_lock_loss`.
+    Report,
+    /// Tries again, as after any failed renewal.
+    Retry,
+}
+
+/// Defaults of a client library.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClientDefaults {
+    /// Time between the stop time of a holder and the expiry of its lease.
+    pub margin: Span,
+    /// Interval between renewals.
+    pub renew_every: Span,
+    /// Time to wait for an answer.
+    pub timeout: Span,
+    /// Pause after a request that no server has answered.
+    pub retry: Span,
+    pub anchor: Anchor,
+    pub give_up: GiveUp,
+    pub on_loss: LossAction,
+    pub retransmit: bool,
 }
 
 /// Behavior of a client library.

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use kernel::{Map, Mono, Now, ProcessId, Span, Wall};
 
 use crate::claim::Claim;
+use crate::kinds::prelude::{Reset, Risk, Risks, Rule, Sign, Usage};
 use crate::record::StoredRecord;
 use crate::service::ServiceOutput;
 use crate::{Key, Token, kinds};
@@ -150,4 +151,17 @@ impl Region {
 
 fn send(region: ProcessId, copy: &Rc<ItemCopy>, out: &mut ServiceOutput) {
     out.to_peers.push((region, kinds::Peer::Region(Peer::Copy(Rc::clone(copy)))));
+}
+
+/// Adds the risk of a table with several regions. `reset` keeps only the first one.
+pub(crate) fn risks(regions: &[String], usage: Usage, reset: Reset, all: &mut Risks) {
+    if regions.len() > 1 {
+        let risk = all.push_mut(Risk::new("nodes", reset)).warning(
+            Rule::NoQuorum,
+            "Each region grants the lock by itself. Two workers can hold it at once, unless all use the same region.",
+        );
+        if !usage.needs_all_servers {
+            risk.cause(Sign::Always, "each region grants the lock by itself");
+        }
+    }
 }

@@ -42,7 +42,7 @@ const LAYERS: [Layer; 22] = [
     Layer {
         name: "scenario",
         dir: "crates/scenario",
-        below: &["kernel", "raft", "locks", "stores", "actors", "document", "judge", "explain"],
+        below: &["kernel", "format", "raft", "locks", "stores", "actors", "document", "judge", "explain"],
     },
     Layer { name: "explore", dir: "crates/explore", below: &["kernel", "document", "scenario"] },
     Layer { name: "timeline", dir: "crates/timeline", below: &["kernel", "actors", "document", "scenario"] },

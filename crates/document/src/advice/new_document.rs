@@ -21,7 +21,7 @@ pub use self::system::System;
 pub use self::workload::{Workload, WorkloadText};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Lock, Timestamps};
+use crate::model::Lock;
 use crate::product::Preset;
 use crate::text::length;
 use format::base::{Problem, Problems};
@@ -98,9 +98,9 @@ impl StorePart {
     /// Returns the keys of a table in the database of this lock.
     fn keys_in_database(&self, lock: &Lock) -> Result<&'static str, Problem> {
         self.check_lock(lock)?;
-        match lock {
-            Lock::PostgresAdvisory(server) if server.shares_sessions() => Ok(TABLE_BEHIND_POOLER),
-            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
+        match lock.connection() {
+            Some(connection) if connection.shares_sessions() => Ok(TABLE_BEHIND_POOLER),
+            None if lock.is_database() && lock.expiry().is_by_workers() => {
                 let message = "the database cannot check a lease that expires by the workers' clocks";
                 Err(Problem::of_path("store", message, None))
             }

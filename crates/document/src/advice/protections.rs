@@ -5,7 +5,7 @@ use kernel::Span;
 use crate::advice::remedies::{Remedy, RemedyKind, Role};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-use crate::model::{Fault, Lock, Scenario, Store, StoreKind};
+use crate::model::{Fault, Scenario, Store, StoreKind};
 use crate::text::possessive;
 use format::base::{LockKey, Path, StoreKey, WorkerKey};
 
@@ -92,6 +92,6 @@ fn without_bump(scenario: &Scenario) -> Option<Protection> {
     let is_restored =
         scenario.fault.iter().any(|fault| fault.enabled() && matches!(fault, Fault::Restore(_)));
     let phrase = "a restore that does not bump the revision";
-    (is_restored && matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.restore_bump > 0))
+    (is_restored && scenario.lock.is_on(LockKey::RESTORE_BUMP))
         .then(|| Protection::new(phrase, Removes, Path::lock(LockKey::RESTORE_BUMP).into(), "0"))
 }

@@ -4,7 +4,7 @@
 //! without losing them.
 
 use crate::document::Document;
-use crate::model::{Lock, Pooler, Scenario};
+use crate::model::{Hold, Scenario};
 use format::base::{Owner, Path, Problem};
 use format::syntax::value::{Table, Value};
 
@@ -17,14 +17,13 @@ const OF_SERVICE: [&str; 3] = ["margin", "renew", "wait"];
 
 /// Returns whether a key of `lock` or of a worker has no effect with this lock service.
 pub(crate) fn is_unused(scenario: &Scenario, owner: Owner, key: &str) -> bool {
-    match (&scenario.lock, owner) {
-        (Lock::PostgresAdvisory(lock), Owner::Lock) if lock.shares_sessions() => key == "idle_timeout",
-        (Lock::PostgresAdvisory(lock), Owner::Lock) if lock.pooler != Pooler::Transaction => {
-            OF_POOLER.contains(&key)
-        }
-        (lock, Owner::Worker) if lock.never_expires() => OF_LEASE.contains(&key),
-        (Lock::PostgresAdvisory(_), Owner::Worker) => OF_LEASE.contains(&key),
-        (Lock::None(_), Owner::Worker) => OF_SERVICE.contains(&key),
+    let lock = &scenario.lock;
+    match (lock.mechanism().hold, owner) {
+        (Hold::Connection(connection), Owner::Lock) if connection.shares_sessions() => key == "idle_timeout",
+        (Hold::Connection(connection), Owner::Lock) if !connection.is_pooled => OF_POOLER.contains(&key),
+        (_, Owner::Worker) if lock.never_expires() => OF_LEASE.contains(&key),
+        (Hold::Connection(_), Owner::Worker) => OF_LEASE.contains(&key),
+        (Hold::Nothing, Owner::Worker) => OF_SERVICE.contains(&key),
         _ => false,
     }
 }
@@ -34,12 +33,12 @@ impl Document {
     /// this document.
     pub fn unused(&self, scenario: &Scenario) -> Vec<Problem> {
         let mut problems = Vec::new();
-        if let Lock::PostgresAdvisory(lock) = &scenario.lock {
+        if let Some(connection) = scenario.lock.connection() {
             let table = Path::table(Owner::Lock, "");
-            if lock.shares_sessions() {
+            if connection.shares_sessions() {
                 let reason = "the pooler keeps the connections to the server";
                 self.unused_in(&table, &["idle_timeout"], reason, "use `server_idle_timeout`", &mut problems);
-            } else if lock.pooler != Pooler::Transaction {
+            } else if !connection.is_pooled {
                 let hint = "remove it, or set `lock.pooler = \"transaction\"`";
                 let reason = "only a pooler in transaction mode uses it";
                 self.unused_in(&table, &OF_POOLER, reason, hint, &mut problems);
@@ -50,7 +49,7 @@ impl Document {
         if scenario.lock.never_expires() {
             self.unused_of_workers(&OF_LEASE, "the lock does not expire", &mut problems);
         }
-        if let Lock::None(_) = &scenario.lock {
+        if scenario.lock.is_none() {
             self.unused_of_workers(&OF_SERVICE, "there is no lock service", &mut problems);
         }
         problems

@@ -4,7 +4,7 @@ use kernel::{SimTime, Span};
 
 use super::Checker;
 use super::processes::ROLES;
-use crate::model::{After, At, ClaimMethod, Fault, Lock, Names, PLAIN_KINDS, Store, StoreKind};
+use crate::model::{After, At, ClaimMethod, Fault, Feature, Names, Store, StoreKind};
 use format::base::limits::NTH_MAX;
 use format::base::{Location, hint};
 use format::values::anchor::{self, ProcessKind};
@@ -151,7 +151,7 @@ impl Checker<'_> {
             Fault::ForceUnlock(fault) => {
                 self.needs_kind(
                     location.key("kind"),
-                    &PLAIN_KINDS,
+                    Feature::Plain,
                     "has no lock that an operator can delete",
                 );
                 if let Some(worker) = &fault.on {
@@ -220,7 +220,7 @@ impl Checker<'_> {
     fn connections(&mut self, location: &Location) {
         let mut stores = self.raw.store.iter();
         let mut renewals = self.resolved.worker.iter().filter_map(|worker| worker.renew.as_ref());
-        if !matches!(self.raw.lock, Lock::PostgresAdvisory(_))
+        if self.raw.lock.connection().is_none()
             && !renewals.any(|renew| renew.on_disconnect.is_some() || renew.backoff.is_some())
             && !stores.any(|store| store.claim == Some(ClaimMethod::RowLock))
         {
@@ -242,7 +242,7 @@ impl Checker<'_> {
                     "`{}` has no failover: its servers are independent, and none leads",
                     lock.kind().name
                 ),
-                if matches!(lock, Lock::Redis(_) | Lock::Redlock(_)) {
+                if lock.has(Feature::ReplicasInOtherKind) {
                     format!(
                         "for a primary with replicas, give the lock `kind = \"redis-replicated\"`; to stop one server, {}",
                         crash(node)
@@ -259,7 +259,7 @@ impl Checker<'_> {
     }
 
     fn promoted(&mut self, location: Location, name: &str) {
-        if !matches!(self.raw.lock, Lock::RedisReplicated(_)) {
+        if self.raw.lock.replicas().is_none() {
             let message = format!("`{}` has no replica to promote", self.raw.lock.kind().name);
             self.report_with_hint(
                 location,

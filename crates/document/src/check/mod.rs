@@ -10,7 +10,7 @@ mod names;
 mod network;
 mod processes;
 mod programs;
-mod services;
+
 mod starts;
 mod stores;
 mod texts;

@@ -2,7 +2,8 @@
 
 use super::Checker;
 use super::names::lock_name_error;
-use crate::model::{Lock, Step, nested_steps, visit};
+use crate::model::Feature;
+use crate::model::{Step, nested_steps, visit};
 use format::base::limits::{
     EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
 };
@@ -119,7 +120,7 @@ impl Checker<'_> {
                         format!("the key must have 1 to {NAME_CHARS_MAX} characters"),
                     );
                 }
-                if !matches!(self.raw.lock, Lock::Etcd(_)) {
+                if !self.raw.lock.has(Feature::PlainKeys) {
                     let kind = self.raw.lock.kind().name;
                     let hint = "remove this step, or set `lock.kind = \"etcd\"`".to_owned();
                     let message = format!("plain keys are supported for etcd only, not for {kind}");

@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::model::{PLAIN_KINDS, Step, Worker, visit};
+use crate::model::{Feature, Step, Worker, visit};
 use format::base::Location;
 use format::values::duration::Dur;
 
@@ -35,7 +35,7 @@ impl Checker<'_> {
         if let Some(least) = raw.hold_at_least.filter(|least| least.0 > Span::ZERO)
             && self.needs_kind(
                 location.key("hold_at_least"),
-                &PLAIN_KINDS,
+                Feature::Plain,
                 "cannot keep a lock after its release",
             )
         {

@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::model::{AdvisoryScope, ClaimMethod, Lock, Pooler, Store, StoreKind, Timestamps};
+use crate::model::{ClaimMethod, Store, StoreKind};
 use StoreKind::{
     Dynamodb, ExternalApi, FencedRow, IdGenerator, Journal, Kafka, Reservation, S3Manifest, SessionChecked,
     Sql, Unfenced, VersionedRow,
@@ -126,17 +126,15 @@ impl Checker<'_> {
         if store.host.as_ref().is_some_and(|host| !lock.nodes().contains(host)) {
             self.report(location.key("host"), "the store runs on the host of its database: remove this key");
         }
-        let (message, hint) = match lock {
-            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => (
+        let (message, hint) = match lock.connection() {
+            None if lock.is_database() && lock.expiry().is_by_workers() => (
                 "the database cannot judge a lease by a worker's clock",
                 "use `lock.timestamps = \"server\"`",
             ),
-            Lock::PostgresAdvisory(advisory)
-                if advisory.pooler == Pooler::Transaction && advisory.scope == AdvisoryScope::Session =>
-            {
+            Some(connection) if connection.shares_sessions() => {
                 ("the pooler sends writes on any connection", "use `lock.scope = \"transaction\"`")
             }
-            Lock::PostgresAdvisory(_) if self.raw.worker.iter().any(|worker| worker.sidecar.is_some()) => {
+            Some(_) if self.raw.worker.iter().any(|worker| worker.sidecar.is_some()) => {
                 ("a worker cannot write on the connection of its sidecar", "remove `sidecar`")
             }
             _ => return,

@@ -1,27 +1,17 @@
 //! Checks workers and sweepers.
 
+use format::{Dur, LockKey};
 use kernel::Span;
 
 use super::Checker;
 use crate::model::{
-    Backoff, DisconnectAction, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind, TimeoutAction,
-    Wait, WaitSupport, Worker, visit, written_store,
+    Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, Store, StoreKind, TimeoutAction, Wait,
+    WaitSupport, Worker, kinds_with, visit, written_store,
 };
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;
 use format::base::{Location, hint, list};
 use format::values::anchor::ProcessKind;
-
-/// Lock services that store the name of a holder.
-const IDENTITY_KINDS: [&str; 7] = [
-    "kubernetes",
-    "dynamodb-lock-client",
-    "dynamodb-item",
-    "postgres-row",
-    "redis",
-    "redis-replicated",
-    "lab",
-];
 
 impl Checker<'_> {
     pub(super) fn sweepers(&mut self) {
@@ -32,9 +22,9 @@ impl Checker<'_> {
                 let location = location.key("heartbeat");
                 self.interval(location.key("every"), Some(heartbeat.every));
                 let kind = self.raw.lock.kind().name;
-                if !PLAIN_KINDS.contains(&kind) {
+                if !self.raw.lock.is_plain() {
                     let message = format!("a sweeper cannot delete locks of {kind}");
-                    let hint = format!("this works with {}", list(&PLAIN_KINDS, "and"));
+                    let hint = format!("this works with {}", list(&kinds_with(Feature::Plain), "and"));
                     self.report_with_hint(location, message, Some(hint));
                 }
             }
@@ -87,7 +77,7 @@ impl Checker<'_> {
         let workers: Vec<(&Worker, &Worker)> = self.raw.worker.iter().zip(&self.resolved.worker).collect();
         for (index, (raw, resolved)) in workers.into_iter().enumerate() {
             let location = Location::root().key("worker").item(index, Some(&raw.name));
-            self.ttl = self.raw.lock.for_worker(resolved).granted_ttl();
+            self.ttl = self.raw.lock_of(resolved).granted_ttl();
             self.client(&location, raw);
             self.margin(location.key("margin"), raw);
             self.starts(&location, raw, resolved);
@@ -158,8 +148,8 @@ impl Checker<'_> {
     /// have a key of their own, the others use the key of the lock, so that both groups could hold
     /// it at once.
     pub(super) fn check_waits(&mut self) {
-        if !matches!(self.raw.lock, Lock::Etcd(_)) {
-            return; // Only etcd has two separate protocols.
+        if !self.raw.lock.has(Feature::SeparateQueue) {
+            return;
         }
         let workers: Vec<&Worker> = self.resolved.worker.iter().collect();
         for lock in self.locks.clone() {
@@ -197,7 +187,7 @@ impl Checker<'_> {
             );
         }
         if let Some(ttl) = worker.ttl {
-            if lock.clients_choose_ttl() && lock.ttl().0 > Span::ZERO {
+            if lock.has(Feature::ChosenTtl) && lock.ttl().0 > Span::ZERO {
                 self.lease_range(location.key("ttl"), ttl);
             } else if lock.never_expires() {
                 self.report(location.key("ttl"), "the lock has no lease: `lock.ttl` is \"never\"");
@@ -206,33 +196,28 @@ impl Checker<'_> {
                 self.report(location.key("ttl"), message);
             }
         }
-        if worker.identity.is_some() && !IDENTITY_KINDS.contains(&kind) {
+        if worker.identity.is_some() && !lock.has(Feature::Identity) {
             let message = format!("{kind} does not store the name of a holder");
             self.report(location.key("identity"), message);
         }
-        if worker.release_checks_owner == Some(false) {
-            self.needs_kind(
-                location.key("release_checks_owner"),
-                &[&PLAIN_KINDS[..], &["zookeeper"]].concat(),
-                "has no release without a check of the owner",
-            );
+        if worker.release_checks_owner == Some(false) && !lock.is_plain() && !lock.has(Feature::NamedNodes) {
+            let kinds = [kinds_with(Feature::Plain), kinds_with(Feature::NamedNodes)].concat();
+            let message = format!("{kind} has no release without a check of the owner");
+            let hint = format!("this works with {}", list(&kinds, "and"));
+            self.report_with_hint(location.key("release_checks_owner"), message, Some(hint));
         }
         let renew = worker.renew.clone().unwrap_or_default();
-        let special: [(_, _, &[_]); 4] = [
-            ("checks_owner", renew.checks_owner == Some(false), &PLAIN_KINDS),
-            ("reuse_lease", renew.reuse_lease == Some(true), &["etcd", "consul", "zookeeper"]),
-            ("end_at_max_duration", renew.end_at_max_duration == Some(true), &["message-queue"]),
-            (
-                "on_disconnect",
-                renew.on_disconnect == Some(DisconnectAction::GiveUp),
-                &["zookeeper", "consul"],
-            ),
-        ];
-        for (key, _, kinds) in
-            special.into_iter().filter(|(_, is_set, kinds)| *is_set && !kinds.contains(&kind))
-        {
-            let message = format!("only a client of {} can do this, not one of {kind}", list(kinds, "or"));
-            self.report(location.key("renew").key(key), message);
+        for (key, is_set, feature) in [
+            ("checks_owner", renew.checks_owner == Some(false), Feature::Plain),
+            ("reuse_lease", renew.reuse_lease == Some(true), Feature::ReusedLeases),
+            ("end_at_max_duration", renew.end_at_max_duration == Some(true), Feature::EndedLeases),
+            ("on_disconnect", renew.on_disconnect == Some(DisconnectAction::GiveUp), Feature::Disconnects),
+        ] {
+            if is_set && !lock.has(feature) {
+                let kinds = list(&kinds_with(feature), "or");
+                let message = format!("only a client of {kinds} can do this, not one of {kind}");
+                self.report(location.key("renew").key(key), message);
+            }
         }
         for (key, count) in [("max_failures", renew.max_failures), ("attempts", renew.attempts)] {
             if count == Some(0) {
@@ -240,18 +225,16 @@ impl Checker<'_> {
             }
         }
         for (key, is_set) in [("backoff", renew.backoff.is_some()), ("attempts", renew.attempts.is_some())] {
-            if is_set && matches!(lock, Lock::Redlock(_)) {
-                self.report(
-                    location.key("renew").key(key),
-                    "a client of redlock cannot do this: it asks all servers at once",
-                );
+            if is_set && lock.has(Feature::AsksAllAtOnce) {
+                let message = format!("a client of {kind} cannot do this: it asks all servers at once");
+                self.report(location.key("renew").key(key), message);
             }
         }
     }
 
     /// Checks a consumer of a queue.
     fn consumer(&mut self, location: &Location, raw: &Worker, resolved: &Worker) {
-        if !matches!(self.raw.lock, Lock::MessageQueue(_)) {
+        if !self.raw.lock.is_queue() {
             return;
         }
         if raw.sidecar.is_some() {
@@ -296,10 +279,9 @@ impl Checker<'_> {
             );
             return;
         }
-        if let Lock::Chubby(cell) = &self.raw.lock
-            && let Some(margin) = worker.margin.filter(|margin| *margin >= cell.effective_answer_before())
+        if let Some(before) = self.raw.lock.timer(LockKey::REPLY_BEFORE_EXPIRY).map(Dur)
+            && let Some(margin) = worker.margin.filter(|margin| *margin >= before)
         {
-            let before = cell.effective_answer_before();
             let message = format!(
                 "a margin of {margin} puts the session in jeopardy before each extension, which arrives {before} before the lease expires (`lock.reply_before_expiry`)"
             );

@@ -43,11 +43,10 @@ pub struct Client<'a> {
 impl<'a> Client<'a> {
     /// Returns the effective settings of one of the scenario's workers.
     pub fn of(scenario: &'a Scenario, worker: &'a Worker) -> Self {
-        let lock = scenario.lock.for_worker(worker);
+        let lock = scenario.lock_of(worker);
         let (ttl, defaults) = (lock.granted_ttl().0, lock.client_defaults());
         let renew = worker.renew.clone().unwrap_or_default();
-        // Consul invalidates a session after twice its TTL.
-        let expires_after = if matches!(*lock, Lock::Consul(_)) { ttl.times(2) } else { ttl };
+        let expires_after = lock.expires_after();
         Self {
             scenario,
             worker,

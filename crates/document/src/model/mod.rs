@@ -21,6 +21,8 @@ mod recording;
 mod store;
 mod worker;
 
+use std::borrow::Cow;
+
 use derive::Read;
 use kernel::{Map, Span};
 #[cfg(feature = "schema")]
@@ -40,6 +42,7 @@ pub use self::program::*;
 pub use self::recording::*;
 pub use self::store::*;
 pub use self::worker::*;
+use format::LockKey;
 use format::values::clock_time::ClockTime;
 use format::values::duration::{Dur, SignedDur};
 
@@ -137,6 +140,11 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Returns the lock service with the lease that a worker requests.
+    pub fn lock_of(&self, worker: &Worker) -> Cow<'_, Lock> {
+        worker.view_of(&self.lock)
+    }
+
     /// Returns `takeover_goal` or its default.
     pub fn takeover_goal(&self) -> Span {
         let default = || self.duration.0.min(Span::from_secs(120)).scaled(1, 2);
@@ -145,17 +153,14 @@ impl Scenario {
 
     /// Returns the longest lease that a worker gets.
     pub fn longest_lease(&self) -> Span {
-        let leases = self.worker.iter().map(|worker| self.lock.for_worker(worker).granted_ttl().0);
+        let leases = self.worker.iter().map(|worker| self.lock_of(worker).granted_ttl().0);
         leases.max().unwrap_or_default()
     }
 
     /// Returns the time for which the lock service keeps the lock of a holder that it no longer hears from: the
     /// longest lease, or the time after which it closes a silent connection.
     pub fn longest_silence(&self) -> Span {
-        match &self.lock {
-            Lock::PostgresAdvisory(server) => server.longest_silence(),
-            _ => self.longest_lease(),
-        }
+        self.lock.connection().map_or_else(|| self.longest_lease(), Connection::longest_silence)
     }
 
     /// Returns the start as the clocks in the zone of `starts` show it.
@@ -177,18 +182,17 @@ impl Scenario {
     /// Returns how a worker waits for a held lock: its own setting, or the default of the lock
     /// service.
     pub fn wait(&self, worker: &Worker) -> Wait {
-        worker.wait.unwrap_or(match (&self.lock, self.lock.kind().wait_support) {
-            (Lock::Kubernetes(lease), _) => Wait::Poll(lease.retry),
-            (_, WaitSupport::Queue) => Wait::Queue,
-            (_, WaitSupport::Watch) => Wait::Watch,
-            (_, WaitSupport::Poll(every)) => Wait::Poll(every),
+        worker.wait.unwrap_or(match self.lock.kind().wait_support {
+            WaitSupport::Queue => Wait::Queue,
+            WaitSupport::Watch => Wait::Watch,
+            WaitSupport::Poll(every) => Wait::Poll(self.lock.timer(LockKey::RETRY).map_or(every, Dur)),
         })
     }
 
     /// Returns true if a worker reads a store without nouns, and then writes to it once, whatever it has read.
     pub fn is_update(&self, worker: &Worker, store: &str) -> bool {
         let has_nouns = self.store.iter().any(|known| known.name == store && known.effect.is_some());
-        if has_nouns || worker.every.is_some() || matches!(self.lock, Lock::MessageQueue(_)) {
+        if has_nouns || worker.every.is_some() || self.lock.is_queue() {
             return false;
         }
         let steps = worker.program.as_deref().unwrap_or_default();

@@ -1,8 +1,13 @@
 //! Workers and the settings of their client libraries.
 
+use super::Lock;
+use super::LostClaim;
+use super::{Anchor, Backoff, ClockKind, GiveUp, LossAction};
 use derive::Read;
+use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
+use std::borrow::Cow;
 
 use super::{Step, visit, written_store};
 use crate::product::Preset;
@@ -114,6 +119,18 @@ pub struct Worker {
 }
 
 impl Worker {
+    /// Returns a lock service with the lease that the worker requests.
+    pub(crate) fn view_of<'a>(&self, lock: &'a Lock) -> Cow<'a, Lock> {
+        let mut lock = Cow::Borrowed(lock);
+        if let Some(ttl) = self.ttl {
+            lock.to_mut().set_ttl(ttl);
+        }
+        if self.client == Some(Preset::Patroni) {
+            lock.to_mut().adapt_to_patroni();
+        }
+        lock
+    }
+
     /// Default of `store_timeout`.
     pub const STORE_TIMEOUT: kernel::Span = kernel::Span::from_secs(1);
 
@@ -287,20 +304,6 @@ pub struct Renew {
     pub during_shutdown: Option<bool>,
 }
 
-/// Pause between attempts to reconnect, which grows with each refused connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(deny_unknown_fields)]
-#[non_exhaustive]
-pub struct Backoff {
-    /// First pause.
-    pub initial: Dur,
-    /// Length of each further pause, in percent of the one before: 100 to 1000.
-    pub percent: u32,
-    /// Longest pause.
-    pub max: Dur,
-}
-
 /// Reaction of a holder to a closed connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
@@ -310,80 +313,6 @@ pub enum DisconnectAction {
     Reconnect,
     /// Gives up the lock, at once or after `reconnects` refused attempts. A server closes its connections when it crashes or loses its leader.
     GiveUp,
-}
-
-/// Instant from which a worker counts its lease.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum Anchor {
-    /// The instant at which the client sent the request.
-    Sent,
-    /// The instant at which the client received the answer: up to one round trip too late.
-    Received,
-    /// As "sent", but a renewal that starts late postpones the stop time by its delay. Default with
-    /// Kubernetes, whose RenewDeadline counts from the start of an attempt.
-    Attempt,
-    /// As "sent", until a renewal fails. Then the whole lease counts again from the instant at which the
-    /// client noticed the failure, as in Curator.
-    Failure,
-    /// As "sent", but the first lease counts from the first attempt to acquire the lock, so that the wait
-    /// shortens it.
-    FirstAttempt,
-}
-
-/// Clock of a host.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum ClockKind {
-    /// The monotonic clock, which never jumps.
-    Monotonic,
-    /// The wall clock, which can jump.
-    Wall,
-}
-
-/// Condition under which a worker that cannot renew gives up the lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum GiveUp {
-    /// Its stop time has passed: the anchor plus the lease minus the margin.
-    StopTime,
-    /// The deadline of the lease has passed: the anchor plus the lease.
-    Deadline,
-    /// The first renewal has failed.
-    FirstError,
-    /// This time has passed since the anchor, whatever the length of the lease: `{ after = "2m" }`.
-    After(Dur),
-    /// None: the worker never gives up the lock by itself.
-    Never,
-}
-
-/// Reaction of a client library to an answer that the lease is gone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum LossAction {
-    /// Reports the loss to the worker, which reacts with `on_lock_loss`.
-    Report,
-    /// Tries again, as after any failed renewal.
-    Retry,
-}
-
-/// Treatment of a lock that a worker may have acquired without knowing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
-#[cfg_attr(feature = "schema", derive(JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum LostClaim {
-    /// The worker releases it before the next attempt.
-    Release,
-    /// The worker leaves it. If the claim succeeded, the lock stays taken until the lease expires or the
-    /// connection is closed.
-    Leave,
-    /// The worker sends the claim again. If the first one succeeded, it waits for its own lock: with ZooKeeper,
-    /// for as long as its session lives.
-    Retry,
 }
 
 /// Method of waiting for a held lock.
@@ -400,6 +329,18 @@ pub enum Wait {
     Queue,
     /// Does not wait: tries once, and stops if another worker holds the lock, as a job that skips a run.
     Skip,
+}
+
+impl Wait {
+    /// Returns the method of the lock's client, which does not get to wait in a skipped run.
+    pub const fn of_client(self) -> locks::Wait {
+        match self {
+            Self::Poll(every) => locks::Wait::Poll(every.0),
+            Self::Watch => locks::Wait::Watch,
+            Self::Queue => locks::Wait::Queue,
+            Self::Skip => locks::Wait::Poll(Span::ZERO),
+        }
+    }
 }
 
 /// Reaction to a request that a store did not answer in time.

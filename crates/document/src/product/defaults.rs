@@ -83,7 +83,7 @@ pub(super) fn fill(worker: &mut Worker, preset: Preset, lock: &Lock) {
     worker.send_token = worker.send_token.or_else(|| (!preset.passes_token()).then_some(false));
     worker.renew.get_or_insert_default();
     for rule in parsed.defaults.of_lease {
-        let value = Dur(rule.of(lock.for_worker(worker).granted_ttl().0));
+        let value = Dur(rule.of(worker.view_of(lock).granted_ttl().0));
         let key = match rule.target {
             Target::Margin => &mut worker.margin,
             Target::Every => &mut worker.renew.get_or_insert_default().every,

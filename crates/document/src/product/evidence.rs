@@ -1,11 +1,11 @@
 //! How well the model of a product is known, and what it leaves out.
 
+use format::{LockKey, WorkerKey};
 use serde_json::{Value, json};
 
 use super::{FixedBehavior, Product, includes};
 use crate::model::{
-    AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
-    StoreKind, requires_tokens,
+    Client, Crash, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, StoreKind, requires_tokens,
 };
 use format::base::text::capitalised;
 
@@ -156,27 +156,26 @@ impl Client<'_> {
         self.evidence_for(&|_| true, &[])
     }
 
+    fn lacks_default(&self, key: WorkerKey) -> bool {
+        !self.lock.kind().known_defaults.contains(&key)
+    }
+
     /// Returns true if neither the document nor a product gives the timeout of a request, so that it is a default of the
     /// model. The clients of Kubernetes and ZooKeeper derive theirs from other settings.
     pub fn has_assumed_timeout(&self) -> bool {
-        self.renew.timeout.is_none()
-            && !matches!(*self.lock, Lock::Kubernetes(_) | Lock::Zookeeper(_) | Lock::None(_))
+        self.renew.timeout.is_none() && self.lacks_default(WorkerKey::RENEW_TIMEOUT)
     }
 
     /// Returns true if the pause after a failed renewal is a default of the model.
     pub fn has_assumed_retry(&self) -> bool {
-        self.renews
-            && self.renew.retry.is_none()
-            && !matches!(*self.lock, Lock::Kubernetes(_) | Lock::Consul(_) | Lock::None(_))
+        self.renews && self.renew.retry.is_none() && self.lacks_default(WorkerKey::RENEW_RETRY)
     }
 
     /// Returns true if the interval at which the worker asks for a held lock is a default of the model.
     pub fn has_assumed_poll(&self) -> bool {
-        let has_own = matches!(
-            *self.lock,
-            Lock::Kubernetes(_) | Lock::Redlock(_) | Lock::DynamodbLockClient(_) | Lock::None(_)
-        );
-        self.worker.wait.is_none() && !has_own && self.duration("worker.wait").is_some()
+        self.worker.wait.is_none()
+            && self.lacks_default(WorkerKey::WAIT)
+            && self.duration("worker.wait").is_some()
     }
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
@@ -187,12 +186,10 @@ impl Client<'_> {
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
         match key {
-            "lock.health_check" => matches!(&*self.lock, Lock::Consul(session) if session.health_check),
-            "lock.pooler" => {
-                matches!(&*self.lock, Lock::PostgresAdvisory(lock) if lock.pooler != Pooler::None)
-            }
+            "lock.health_check" => self.lock.is_on(LockKey::HEALTH_CHECK),
+            "lock.pooler" => self.lock.is_on(LockKey::POOLER),
             "transaction-lock" => {
-                matches!(&*self.lock, Lock::PostgresAdvisory(lock) if lock.scope == AdvisoryScope::Transaction)
+                self.lock.connection().is_some_and(|connection| connection.ends_with_transaction)
             }
             "writes-in-transaction" => {
                 self.is_on("transaction-lock")
@@ -204,7 +201,7 @@ impl Client<'_> {
             "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
-            "unconfirmed-reads" => matches!(&*self.lock, Lock::Raft(raft) if raft.reads != Reads::ReadIndex),
+            "unconfirmed-reads" => self.lock.confirmation().is_some_and(|reads| reads != Reads::ReadIndex),
             "fence" => store.iter().any(requires_tokens),
             "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
@@ -215,12 +212,10 @@ impl Client<'_> {
             "work-after-renewals" => {
                 self.renews && self.renew.max_duration.is_some_and(|most| self.work_under_lock() > most.0)
             }
-            "margin-within-tick" => match &*self.lock {
-                Lock::Zookeeper(servers) => {
-                    self.stops_after().is_none_or(|stops| stops + servers.tick.0 > self.expires_after)
-                }
-                _ => false,
-            },
+            "margin-within-tick" => self
+                .lock
+                .timer(LockKey::TICK)
+                .is_some_and(|tick| self.stops_after().is_none_or(|stops| stops + tick > self.expires_after)),
             "regions" => self.lock.has_regions(),
             "stream" => store.iter().any(|store| store.kind == StoreKind::Stream),
             _ => false,
@@ -229,7 +224,7 @@ impl Client<'_> {
 
     /// Returns the product of the worker's library, or of the lock service if the worker names no library.
     pub(super) fn product(&self) -> &'static Product {
-        self.preset().map_or(self.lock.product(), super::Preset::product)
+        self.preset().map_or(Product::of_lock(&self.lock), super::Preset::product)
     }
 
     fn evidence_for(&self, has_fault: &dyn Fn(FaultKind) -> bool, tried: &[FaultKind]) -> Evidence {

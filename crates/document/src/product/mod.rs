@@ -28,6 +28,7 @@ mod preset;
 mod settings;
 mod syntax;
 
+use crate::model::{Feature, Tokens};
 use kernel::Span;
 
 use self::defaults::{Defaults, OfLease, Target};
@@ -38,7 +39,7 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-use crate::model::{AdvisoryScope, Client, ConsulToken, FaultKind, Lock, Wait};
+use crate::model::{Client, FaultKind, Lock, Wait};
 use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
@@ -206,13 +207,10 @@ pub(crate) fn includes(services: &[&str], lock: &Lock) -> bool {
     services.is_empty() || services.contains(&lock.kind().name)
 }
 
-impl Lock {
-    /// Returns the product that this kind of service stands for.
-    pub fn product(&self) -> &'static Product {
-        SERVICES
-            .iter()
-            .find(|product| product.services.contains(&self.kind().name))
-            .unwrap_or(&Product::EMPTY)
+impl Product {
+    /// Returns the product that a kind of service stands for.
+    pub fn of_lock(lock: &Lock) -> &'static Self {
+        SERVICES.iter().find(|product| product.services.contains(&lock.kind().name)).unwrap_or(&Self::EMPTY)
     }
 }
 
@@ -230,14 +228,14 @@ impl Client<'_> {
             | FixedBehavior::NeverRenewsLeaseExpiredByWallClock => self.renews,
             FixedBehavior::StaysWithSilentServer => self.renews && self.lock.nodes().len() > 1,
             FixedBehavior::DeletesFreeKey => {
-                matches!(&*self.lock, Lock::Consul(consul) if consul.token == ConsulToken::LockIndex)
+                self.lock.mechanism().tokens == Tokens::InKey
                     && self.scenario.worker.iter().any(|worker| worker.send_token != Some(false))
             }
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }
         };
-        let product = self.worker.client.map_or(self.lock.product(), Preset::product);
+        let product = self.worker.client.map_or(Product::of_lock(&self.lock), Preset::product);
         applies && product.fixed_behavior.contains(&behavior)
     }
 
@@ -247,27 +245,27 @@ impl Client<'_> {
             let nth = product.services.iter().position(|kind| *kind == self.lock.kind().name)?;
             product.second_acquire.get(nth).copied()
         };
-        let stated = self.preset().map(Preset::product).and_then(of).or_else(|| of(self.lock.product()));
-        match (stated.unwrap_or(SecondAcquire::Returns), &*self.lock) {
+        let stated =
+            self.preset().map(Preset::product).and_then(of).or_else(|| of(Product::of_lock(&self.lock)));
+        match stated.unwrap_or(SecondAcquire::Returns) {
             // The end of a transaction frees all its locks.
-            (_, Lock::PostgresAdvisory(server)) if server.scope == AdvisoryScope::Transaction => {
+            _ if self.lock.connection().is_some_and(|connection| connection.ends_with_transaction) => {
                 SecondAcquire::Returns
             }
-            // These services grant a lock to the name that holds it.
-            (SecondAcquire::Waits, Lock::PostgresRow(_) | Lock::DynamodbItem(_))
-                if self.worker.identity.is_some() =>
+            SecondAcquire::Waits
+                if self.lock.has(Feature::GrantsToSameName) && self.worker.identity.is_some() =>
             {
                 SecondAcquire::Returns
             }
-            (SecondAcquire::Waits, _) if self.wait == Wait::Skip => SecondAcquire::Fails,
-            (answer, _) => answer,
+            SecondAcquire::Waits if self.wait == Wait::Skip => SecondAcquire::Fails,
+            answer => answer,
         }
     }
 
     /// Returns the product of the lock service, unless the preset brings its own server.
     fn server(&self) -> Option<&'static Product> {
         let has_own = self.preset().is_some_and(|preset| preset.server().is_some());
-        (!has_own).then(|| self.lock.product())
+        (!has_own).then(|| Product::of_lock(&self.lock))
     }
 
     /// Returns the products whose settings the worker has, the most specific one first.

@@ -1,11 +1,12 @@
 //! The durations that a product lets its users set: their values in a scenario, their limits, and the keys that
 //! stand for them.
 
+use format::LockKey;
 use kernel::Span;
 
 use super::includes;
 use super::syntax::{Form, unit_of};
-use crate::model::{Client, GiveUp, Lock, Wait};
+use crate::model::{Client, GiveUp, Wait};
 use format::advice::Sort;
 use format::base::Path;
 use format::base::text::length;
@@ -181,41 +182,30 @@ impl Client<'_> {
 
     /// Returns the effective value of a key; `None` if the scenario has no such duration.
     pub fn duration(&self, key: &str) -> Option<Span> {
-        Some(match (key, &*self.lock) {
-            ("lock.ttl", _) => Some(self.requested).filter(|lease| *lease > Span::ZERO)?,
-            ("worker.renew.every", _) => self.every,
-            ("worker.renew.timeout", _) => self.timeout,
-            ("worker.renew.retry", _) => self.retry,
-            ("worker.renew.max_duration", _) => self.renew.max_duration?.0,
-            ("worker.renew.give_up", _) if let GiveUp::After(after) = self.give_up => after.0,
-            ("worker.renew.give_up", _) => self.requested,
-            ("worker.hold_at_least", _) => self.worker.hold_at_least?.0,
-            ("worker.wait", _) if let Wait::Poll(every) = self.wait => every.0,
-            ("lock.renew_deadline", Lock::Kubernetes(lease)) => lease.effective_renew_deadline(),
-            ("lock.retry", Lock::Kubernetes(lease)) => lease.retry.0,
-            ("lock.tick", Lock::Zookeeper(servers)) => servers.tick.0,
-            ("lock.check_every", Lock::MessageQueue(queue)) => queue.check_interval()?,
-            ("lock.lock_delay", lock) => lock.delay().0,
-            ("lock.session_heartbeat", Lock::Hazelcast(members)) => members.session_heartbeat.0,
-            ("lock.election_timeout", Lock::Etcd(servers)) => {
-                servers.election_timeout.map_or(SECOND, Span::from)
+        Some(match key {
+            "lock.ttl" => Some(self.requested).filter(|lease| *lease > Span::ZERO)?,
+            "worker.renew.every" => self.every,
+            "worker.renew.timeout" => self.timeout,
+            "worker.renew.retry" => self.retry,
+            "worker.renew.max_duration" => self.renew.max_duration?.0,
+            "worker.renew.give_up" if let GiveUp::After(after) = self.give_up => after.0,
+            "worker.renew.give_up" => self.requested,
+            "worker.hold_at_least" => self.worker.hold_at_least?.0,
+            "worker.wait" if let Wait::Poll(every) = self.wait => every.0,
+            _ => {
+                let key = key.strip_prefix("lock.")?;
+                self.lock.timer(LockKey(self.lock.keys().iter().find(|(known, _)| *known == key)?.0))?
             }
-            ("lock.down_after", Lock::RedisReplicated(servers)) => servers.down_after.0,
-            ("lock.drift", Lock::Redlock(_)) => self.drift(self.requested),
-            ("lock.keepalives_idle", Lock::PostgresAdvisory(server)) => server.keepalives_idle.0,
-            ("lock.keepalives_interval", Lock::PostgresAdvisory(server)) => server.keepalives_interval.0,
-            ("lock.idle_timeout", Lock::PostgresAdvisory(server)) => server.effective_idle_timeout()?,
-            _ => return None,
         })
     }
 
     /// Returns Redlock's allowance for drift with another lease, of which it is the same share.
     fn drift(&self, lease: Span) -> Span {
-        let stated = if let Lock::Redlock(servers) = &*self.lock { servers.drift } else { None };
+        let stated = self.lock.timer(LockKey::DRIFT).filter(|_| !self.lock.follows_lease(LockKey::DRIFT));
         match stated {
-            Some(drift) if lease == self.requested => drift.0,
+            Some(drift) if lease == self.requested => drift,
             Some(drift) => {
-                drift.0.saturating_sub(DRIFT_MIN).scaled(lease.as_micros(), self.requested.as_micros().max(1))
+                drift.saturating_sub(DRIFT_MIN).scaled(lease.as_micros(), self.requested.as_micros().max(1))
                     + DRIFT_MIN
             }
             None => lease.scaled(1, 100) + DRIFT_MIN,

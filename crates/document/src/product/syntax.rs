@@ -1,5 +1,6 @@
 //! Settings in the unit and the syntax that a product takes.
 
+use super::Product;
 use kernel::Span;
 
 use super::{NamedRemedy, Setting, SettingValue};
@@ -94,8 +95,10 @@ impl Client<'_> {
         // If an import only assumed the preset, the real program can have any syntax of the service's usual client.
         let is_assumed =
             self.scenario.assumed.iter().any(|assumed| Path::parse(&assumed.key).is(WorkerKey::CLIENT));
-        let usual =
-            self.lock.product().setting.iter().filter(|usual| is_assumed && usual.name == setting.name);
+        let usual = Product::of_lock(&self.lock)
+            .setting
+            .iter()
+            .filter(|usual| is_assumed && usual.name == setting.name);
         for &(form, template) in setting.write.iter().chain(usual.flat_map(|usual| usual.write)) {
             if templates.iter().all(|(known, _)| known.format != form.format) {
                 templates.push((form, template));

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::model::{KINDS_WITHOUT_EXPIRY, Scenario};
+use crate::model::{Feature, Scenario, kinds_with};
 use format::base::limits::*;
 
 /// Returns the JSON Schema of a scenario document (draft 2020-12). It is generated from the
@@ -48,7 +48,7 @@ fn allow_short_renew(schema: &mut Value) {
 fn allow_never(schema: &mut Value) {
     for form in schema["$defs"]["Lock"]["oneOf"].as_array_mut().into_iter().flatten() {
         let properties = &mut form["properties"];
-        if KINDS_WITHOUT_EXPIRY.iter().any(|kind| properties["kind"]["const"] == *kind)
+        if kinds_with(Feature::NoExpiry).iter().any(|kind| properties["kind"]["const"] == *kind)
             && let Value::Object(ttl) = &mut properties["ttl"]
             && let Some(duration) = ttl.shift_remove("$ref")
         {

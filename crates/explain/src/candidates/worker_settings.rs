@@ -1,6 +1,6 @@
 //! Settings of workers as candidates for causes: the risky ones, and durations that differ from the usual ones.
 
-use document::model::{Anchor, Client, Lock, Renew, Worker};
+use document::model::{Anchor, Client, Renew, Worker};
 use document::risks::Sign;
 use judge::facts::{Ending, IncidentKind};
 use judge::verdict::LostBy;
@@ -60,7 +60,7 @@ impl Explainer<'_> {
     fn settings_of(&self, worker: &Worker) -> Vec<Setting> {
         let mut all = Vec::new();
         let granted = self.subject.lease.map_or(SimTime::ZERO, |lease| lease.granted);
-        let has_lock = !matches!(self.scenario.lock, Lock::None(_));
+        let has_lock = !self.scenario.lock.is_none();
         if has_lock {
             self.durations(&Client::of(self.scenario, worker), granted, &mut all);
         }

@@ -1,6 +1,5 @@
 //! Completes the step of the next grant, once all other steps are known.
 
-use document::model::Lock;
 use judge::assessment::Idle;
 use judge::facts::Loss;
 use kernel::{SimTime, Span};
@@ -22,7 +21,7 @@ impl Explainer<'_> {
         else {
             return false;
         };
-        let is_queue = matches!(self.scenario.lock, Lock::MessageQueue(_));
+        let is_queue = self.scenario.lock.is_queue();
         !is_queue && ended < released && (released..=released + NOTABLE_DELAY).contains(&granted)
     }
 }

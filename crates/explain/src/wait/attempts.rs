@@ -1,9 +1,10 @@
 //! Reads from a waiter's messages what it waits for while nothing else keeps it out.
 
 use actors::types::{Msg, SimTypes};
-use document::model::{Lock, Wait};
+use document::model::Wait;
+use document::model::{Expiry, Feature};
 use judge::assessment::Assessor;
-use judge::facts::{Clocks, IncidentKind, is_timed_by_workers};
+use judge::facts::{Clocks, IncidentKind};
 use judge::verdict::{Activity, Period};
 use kernel::{InputKind, ProcessId, Record, RecordKind, SimTime, Trace, Wall};
 use locks::{ClockReading, RequestPurpose};
@@ -106,7 +107,9 @@ impl<'a> Attempts<'a> {
                     let is_answered = now.until < self.run.activity.end;
                     self.refusal(at).or(is_answered.then_some(Reason::Answer(worker)))
                 }
-                (State::Sleeps, _) if matches!(self.run.scenario.lock, Lock::Handover(_)) => self.refusal(at),
+                (State::Sleeps, _) if self.run.scenario.lock.expiry() == Expiry::WaitedOut => {
+                    self.refusal(at)
+                }
                 // The delete would wake this worker before its next request.
                 (State::Sleeps, _)
                     if self.watches()
@@ -131,7 +134,7 @@ impl<'a> Attempts<'a> {
     /// from the answer in which it first saw the last renewal, or else compares the expiry with its wall clock.
     fn own_count(&self, (from, until): Period, clocks: &Clocks<'_>) -> Option<Period> {
         let Activity { facts, topology, .. } = self.run.activity;
-        let clock = DecidingClock::in_facts(&self.run.scenario.lock, facts);
+        let clock = DecidingClock::of(&self.run.scenario.lock);
         if clock.owner != ClockOwner::Waiter {
             return None;
         }
@@ -167,20 +170,20 @@ impl<'a> Attempts<'a> {
     fn refusal(&self, at: SimTime) -> Option<Reason<'a>> {
         let Self { run, worker, .. } = *self;
         let facts = run.activity.facts;
-        if matches!(run.scenario.lock, Lock::Redlock(_)) {
+        if run.scenario.lock.has(Feature::AsksAllAtOnce) {
             let earlier = &facts.grant_copies[..facts.grant_copies.partition_point(|copy| copy.from <= at)];
             let has_key = earlier.iter().rev().any(|copy| at < copy.until);
             return has_key.then_some(Reason::KeysLeft(worker));
         }
         let lease = &facts.leases[facts.newest_lease(self.lock, at)?];
         // The next writer replaces the flag first, and then waits.
-        if matches!(run.scenario.lock, Lock::Handover(_)) {
+        if run.scenario.lock.expiry() == Expiry::WaitedOut {
             return Some(Reason::WaitsOut { worker, holder: lease.worker });
         }
         let is_overdue = deadline_at(lease, at)?.until <= at && lease.ended.is_none_or(|(end, _)| at < end);
         if !is_overdue {
             None
-        } else if is_timed_by_workers(&run.scenario.lock) {
+        } else if run.scenario.lock.expiry().is_by_workers() {
             Some(Reason::WaitsOut { worker, holder: lease.worker })
         } else {
             Some(Reason::Overdue(lease.worker))

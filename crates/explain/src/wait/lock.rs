@@ -1,8 +1,8 @@
 //! Finds the times of a wait in which the lock is taken.
 
-use document::model::{FaultKind, Lock, Pooler};
+use document::model::FaultKind;
 use judge::assessment::{Assessor, Idle};
-use judge::facts::{Clocks, Deadline, DeadlineBy, Ending, IncidentKind, Lease, Loss, is_timed_by_workers};
+use judge::facts::{Clocks, Deadline, DeadlineBy, Ending, IncidentKind, Lease, Loss};
 use judge::verdict::{Activity, Wait, waits};
 use kernel::{SimTime, Span};
 
@@ -105,8 +105,8 @@ impl<'a> Grant<'a> {
             return Some(Reason::Unconfirmed);
         }
         let held = |term| Some(Reason::Held(lease.worker, holder, term));
-        if let Lock::PostgresAdvisory(server) = &run.scenario.lock {
-            let is_silent = server.pooler != Pooler::Transaction && self.is_host_silent(at);
+        if let Some(connection) = run.scenario.lock.connection() {
+            let is_silent = !connection.is_pooled && self.is_host_silent(at);
             return held(if is_silent { Term::SilentConnection } else { Term::Connection });
         }
         let Some(deadline) = deadline.filter(|deadline| !deadline.is_out_of_reach()) else {
@@ -154,7 +154,7 @@ impl<'a> Grant<'a> {
         let host = self.run.activity.topology.host_of(deadline.server);
         let start = clocks.micros_at(host, deadline.set, deadline.on_wall)?;
         let measured = Span::from_micros(deadline.reading.abs_diff(start));
-        let is_late = !is_timed_by_workers(&self.run.scenario.lock)
+        let is_late = !self.run.scenario.lock.expiry().is_by_workers()
             && is_stretched(measured, deadline.until.since(deadline.set));
         is_late.then(|| deadline.set + measured)
     }

@@ -1,6 +1,6 @@
 //! Finds the time for which a service keeps a lock blocked after a lease.
 
-use document::model::Lock;
+use document::model::Feature;
 use judge::assessment::Assessor;
 use judge::facts::{Clocks, Lease, LockDelay};
 use judge::verdict::Activity;
@@ -17,7 +17,7 @@ pub fn lock_delays<'a>(run: &Assessor<'_>, lease: &Lease, clocks: &Clocks<'_>) -
     // Each server measures the delay on its own clock, and the leader's counts.
     let end_on = |server, start| clocks.after(topology.host_of(server), start, requested).min(next_grant);
     // Chubby's log has the start and the end of a delay, but not how much of it has passed.
-    let restarts = matches!(run.scenario.lock, Lock::Chubby(_));
+    let restarts = run.scenario.lock.has(Feature::RestartedLockDelay);
     let mut parts = Vec::new();
     let mut current =
         Part { from, until: end_on(lease.ended_by, from), reason: Reason::LockDelay(lease.worker) };

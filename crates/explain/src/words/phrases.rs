@@ -1,10 +1,11 @@
 //! Words for a store's work, from its document, and times rounded for sentences.
 
-use document::model::{Lock, Scenario, Shape};
+use document::LockKey;
+use document::model::{Scenario, Shape};
 use document::text::{self, count, join_words, singular};
 use judge::facts::{Block, Facts, FaultInterval, FaultTarget, Loss};
 use judge::verdict::LostBy;
-use judge::world::topology::{PlannedFault, Topology, promote_extend};
+use judge::world::topology::{PlannedFault, Topology};
 use kernel::{FaultId, ProcessId, SimTime, Span};
 
 use super::sentence::Phrase;
@@ -96,7 +97,7 @@ pub(crate) fn plural(number: u64, one: &str, many: &str) -> String {
 
 /// Returns the reason that sentences give for a loss. An advisory lock has no lease, and is gone only with its connection.
 pub(crate) fn loss_in_words(scenario: &Scenario, loss: Loss) -> Loss {
-    let has_no_lease = matches!(scenario.lock, Lock::PostgresAdvisory(_));
+    let has_no_lease = scenario.lock.connection().is_some();
     if loss == Loss::LeaseGone && has_no_lease { Loss::Disconnected } else { loss }
 }
 
@@ -110,19 +111,14 @@ pub(crate) fn lost_by_in_words<'a>(scenario: &Scenario, by: LostBy<'a>) -> LostB
 
 /// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.
 pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
-    let noun = if is_queue(scenario) { "message" } else { "lock" };
+    let noun = if scenario.lock.is_queue() { "message" } else { "lock" };
     if scenario.locks().len() > 1 {
         format!("{noun} {lock}")
-    } else if matches!(scenario.lock, Lock::Kubernetes(_) | Lock::Raft(_)) {
-        "leadership".into()
+    } else if let Some(grant) = scenario.lock.kind().phrases.grant {
+        grant.into()
     } else {
         format!("the {noun}")
     }
-}
-
-/// Returns true if the locks of a scenario are the messages of a queue.
-pub(crate) fn is_queue(scenario: &Scenario) -> bool {
-    matches!(scenario.lock, Lock::MessageQueue(_))
 }
 
 /// Returns the name of the role of the server that leads a lock service.
@@ -181,11 +177,7 @@ pub(crate) fn key_noun(scenario: &Scenario, store: &str) -> &'static str {
 
 /// Names, after a space, the time that a new leader adds to each lease that it restarts. Empty if it adds none.
 pub(super) fn restart_extra(scenario: &Scenario) -> String {
-    let Lock::Etcd(etcd) = &scenario.lock else { return String::new() };
-    let extra = promote_extend(etcd);
-    if extra == Span::ZERO {
-        String::new()
-    } else {
-        format!(" (etcd adds {} after an election)", length(extra))
-    }
+    let extra = scenario.lock.timer(LockKey::PROMOTE_EXTEND).filter(|extra| *extra > Span::ZERO);
+    let name = scenario.lock.kind().name;
+    extra.map_or_default(|extra| format!(" ({name} adds {} after an election)", length(extra)))
 }

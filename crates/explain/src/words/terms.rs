@@ -86,11 +86,11 @@ impl CheckWords {
             (Check::IdempotencyKey, _) => {
                 ["checks idempotency keys", "checks the idempotency key", "key known"]
             }
-            (Check::Grant, Lock::PostgresRow(_)) => {
-                ["same database", "checks the lease row", "lease is over"]
-            }
-            (Check::Grant, Lock::PostgresAdvisory(_)) => {
+            (Check::Grant, lock) if lock.connection().is_some() => {
                 ["same database", "written on the lock's connection", "connection closed"]
+            }
+            (Check::Grant, lock) if lock.is_database() => {
+                ["same database", "checks the lease row", "lease is over"]
             }
             (Check::Grant, _) => ["checks grants", "asks the lock service", "no grant"],
             (Check::Reservation, _) => ["checks reservations", "checks the reservation", "reserved"],
@@ -257,17 +257,17 @@ impl Terms {
             }
         };
         let uses_tokens = |store: &Store| match store.kind {
-            StoreKind::SessionChecked => !matches!(scenario.lock, Lock::PostgresAdvisory(_)),
+            StoreKind::SessionChecked => scenario.lock.connection().is_none(),
             _ => store.checks_nothing() || document::lint::requires_tokens(store),
         };
         let service = service(scenario);
         let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());
         Self {
             service,
-            is_queue: matches!(scenario.lock, Lock::MessageQueue(_)),
-            confirmation: match &scenario.lock {
-                Lock::Raft(raft) if raft.reads == Reads::Lease => "leader lease",
-                Lock::Raft(raft) if raft.reads == Reads::ReadIndex => "ReadIndex",
+            is_queue: scenario.lock.is_queue(),
+            confirmation: match scenario.lock.confirmation() {
+                Some(Reads::Lease) => "leader lease",
+                Some(Reads::ReadIndex) => "ReadIndex",
                 _ => "",
             },
             tokens_matter: scenario.store.iter().any(uses_tokens),
@@ -353,24 +353,5 @@ pub(super) fn service_name(scenario: &Scenario) -> String {
 }
 
 pub(super) fn service(scenario: &Scenario) -> &'static str {
-    if let Some(server) = scenario.own_server() {
-        return server;
-    }
-    match scenario.lock.kind().name {
-        "none" => "",
-        "consul" => "Consul",
-        "hazelcast" => "Hazelcast",
-        "chubby" => "Chubby",
-        "zookeeper" => "ZooKeeper",
-        "raft" => "Raft",
-        "redis" | "redis-replicated" => "Redis",
-        "redlock" => "Redlock",
-        "postgres-row" | "postgres-advisory" => "PostgreSQL",
-        "dynamodb-item" | "dynamodb-lock-client" => "DynamoDB",
-        "kubernetes" => "Kubernetes",
-        "felix" => "Felix",
-        "message-queue" => "queue",
-        "handover" | "lab" => "lock service",
-        name => name,
-    }
+    scenario.own_server().unwrap_or(scenario.lock.kind().phrases.service)
 }

@@ -1,12 +1,12 @@
 //! Says what kept the workers out during a time without work.
 
-use document::model::Lock;
+use document::LockKey;
 use document::text::{join_words, possessive, rounded_length};
 use judge::assessment::{Assessor, Idle};
 use judge::verdict::Awaited;
 use kernel::{ProcessId, Span};
 
-use super::phrases::{instant, is_queue, leader_role, lock_name};
+use super::phrases::{instant, leader_role, lock_name};
 use super::sentence::Phrase;
 use super::terms::{by_service, service_name};
 use crate::wait::{Holder, MOMENT, Part, Reason, Stop, Term, totals};
@@ -157,17 +157,17 @@ impl WaitWords<'_> {
             Reason::NoLeader(Some((leader, crash))) => {
                 let vacancy =
                     by(leader, &format!("went down at {}, and {service} had no {role}", instant(crash)));
-                let Lock::RedisReplicated(redis) = &run.scenario.lock else { return vacancy };
+                let Some(replicas) = run.scenario.lock.replicas() else { return vacancy };
                 vacancy.then(&format!(
                     ": Sentinel waits {} before a promotion",
-                    rounded_length(redis.down_after.0)
+                    rounded_length(replicas.down_after)
                 ))
             }
             Reason::NoMajority if run.activity.topology.shape.has_leader() => {
                 by_service(run.scenario, &format!("lacked a {role} with a majority of its servers"))
             }
             Reason::NoMajority => by_service(run.scenario, "lacked a majority of its servers"),
-            Reason::ServerStopped(server, stop) if is_queue(run.scenario) => {
+            Reason::ServerStopped(server, stop) if run.scenario.lock.is_queue() => {
                 by(server, &format!("was {}", stopped(stop)))
             }
             Reason::ServerStopped(server, stop) => {
@@ -279,7 +279,7 @@ impl WaitWords<'_> {
         };
         let lease = self.lease();
         let lasts = match term {
-            Term::Runs | Term::OutlastsRun(_) if is_queue(self.run.scenario) => {
+            Term::Runs | Term::OutlastsRun(_) if self.run.scenario.lock.is_queue() => {
                 "but its delivery had not timed out".to_owned()
             }
             Term::Runs => "but its lease still ran".to_owned(),
@@ -292,7 +292,7 @@ impl WaitWords<'_> {
             Term::Connection => "but the server kept the connection with its lock open".to_owned(),
             Term::SilentConnection => {
                 let limit = self.run.scenario.longest_silence();
-                let is_idle_timeout = matches!(&self.run.scenario.lock, Lock::PostgresAdvisory(server) if server.effective_idle_timeout() == Some(limit));
+                let is_idle_timeout = self.run.scenario.lock.timer(LockKey::IDLE_TIMEOUT) == Some(limit);
                 let by = if is_idle_timeout { "the idle timeout" } else { "TCP keepalive" };
                 format!(
                     "but its connection kept the lock: {by} closes it after {} of silence",
@@ -308,7 +308,7 @@ impl WaitWords<'_> {
     }
 
     fn lease(self) -> &'static str {
-        if is_queue(self.run.scenario) { "delivery" } else { "lease" }
+        if self.run.scenario.lock.is_queue() { "delivery" } else { "lease" }
     }
 
     fn awaited(self, awaited: Awaited<'_>) -> String {

@@ -60,7 +60,7 @@ impl Harm {
     pub(crate) fn of(run: &Judged, lock: &Lock) -> Self {
         let has_stale_write = run.verdict.corrupting + run.verdict.unlocked_accepted > 0;
         match Violation::of(run) {
-            None | Some(Violation::RepeatedWrite) if matches!(lock, Lock::None(_)) => Self::NoLock,
+            None | Some(Violation::RepeatedWrite) if lock.is_none() => Self::NoLock,
             None | Some(Violation::RepeatedWrite) => Self::None,
             Some(Violation::LostGrant) => Self::LostGrant,
             Some(Violation::Unsafe) if run.assessment.data != Data::Damaged => Self::Unjudged,

@@ -1,6 +1,5 @@
 //! Finds deliveries of a queue's message that a run has not shown.
 
-use document::model::Lock;
 use kernel::ProcessId;
 
 use super::{Assessor, Unsettled};
@@ -10,7 +9,7 @@ use crate::verdict::Activity;
 impl Assessor<'_> {
     /// Returns the reason for which a message could be handled once more than in this run, and its consumer.
     pub(super) fn unsettled_message(&self) -> Option<(Unsettled, ProcessId)> {
-        let Lock::MessageQueue(queue) = &self.scenario.lock else { return None };
+        let queue = self.scenario.lock.queue()?;
         let Activity { facts, holds, .. } = &self.activity;
         let has_expired = |lease: &Lease| matches!(lease.ended, Some((_, Ending::Expired)));
         let was_outlasted = |lease: &Lease| {
@@ -40,7 +39,7 @@ impl Assessor<'_> {
             let consumers = self.workers().filter(|(_, worker)| worker.locks().contains(&lock)).count();
             let why = match facts.acknowledged_late(lock) {
                 _ if consumers == 1 && (is_left || is_repeated) => Unsettled::OnlyConsumer,
-                _ if !is_left || queue.check_interval().is_none() => return None,
+                _ if !is_left || queue.check_every.is_none() => return None,
                 None => Unsettled::DeliveryWaits,
                 Some(_) if is_repeated => return None,
                 Some(_) => Unsettled::BetweenChecks,

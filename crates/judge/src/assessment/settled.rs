@@ -1,7 +1,7 @@
 //! Decides whether a run has settled: whether it has shown all consequences of its faults.
 
 use document::model::{
-    Client, FailureAction, Fault, FaultKind, GiveUp, Lock, Step, Worker, longest_hold, writes_in,
+    Client, FailureAction, Fault, FaultKind, GiveUp, Step, Worker, longest_hold, writes_in,
 };
 use kernel::{ProcessId, SimTime, Span};
 
@@ -410,14 +410,11 @@ impl Assessor<'_> {
 
     /// Returns true if a holder leaves its connection unused for so long that the server closes it.
     fn can_become_idle(&self, process: ProcessId) -> bool {
-        let lock = &self.scenario.lock;
-        let (Lock::PostgresAdvisory(server), Some(worker)) = (lock, self.worker(process)) else {
+        let (Some(connection), Some(worker)) = (self.scenario.lock.connection(), self.worker(process)) else {
             return false;
         };
         let Client { renew, renews, every, .. } = Client::of(self.scenario, worker);
-        server
-            .effective_idle_timeout()
-            .is_some_and(|idle| !renews || renew.max_duration.is_some() || every >= idle)
+        connection.idle_timeout.is_some_and(|idle| !renews || renew.max_duration.is_some() || every >= idle)
     }
 
     /// Returns true if a holder has renewed its lease since the last fault began, and will keep doing so.

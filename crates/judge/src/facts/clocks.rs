@@ -1,6 +1,5 @@
 //! Converts readings of host clocks to true time, and finds clocks that are wrong from the start.
 
-use document::model::{Lock, Timestamps};
 use kernel::{ClockSegment, HostId, Map, Mono, Rate, RecordId, SimTime, Span, Trace, Wall};
 use locks::ClockReading;
 
@@ -16,15 +15,6 @@ pub struct WrongClock {
     pub drift_ppm: i32,
     /// First record of a process on the host.
     pub record: RecordId,
-}
-
-/// Returns true if the workers judge when a lease is over, so that no server's clock has a part in it.
-pub fn is_timed_by_workers(lock: &Lock) -> bool {
-    match lock {
-        Lock::Kubernetes(_) | Lock::DynamodbLockClient(_) | Lock::DynamodbItem(_) | Lock::Handover(_) => true,
-        Lock::PostgresRow(row) => row.timestamps == Timestamps::Client,
-        _ => false,
-    }
 }
 
 /// Clocks of all hosts during a run.

@@ -230,7 +230,7 @@ impl Facts {
     pub fn lock_delay(&self, lease: &Lease, scenario: &Scenario, topology: &Topology) -> Option<LockDelay> {
         let (from, Ending::Expired | Ending::HostFailed) = lease.ended? else { return None };
         let holder = scenario.worker.iter().find(|worker| worker.name == topology.name(lease.worker))?;
-        let requested = scenario.lock.for_worker(holder).delay().0;
+        let requested = scenario.lock_of(holder).delay().0;
         if requested == Span::ZERO {
             return None;
         }

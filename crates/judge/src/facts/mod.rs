@@ -24,7 +24,6 @@ use crate::world::topology::Job;
 pub use ::stores::RowState;
 pub use beliefs::Candidates;
 pub use beliefs::{Belief, LeftoverHold, LockWait, Loss, Stop};
-pub use clocks::is_timed_by_workers;
 pub use clocks::{Clocks, WrongClock};
 pub use failovers::{Failover, LeaseFate, Succession, failovers};
 pub use faults::hit_by;

@@ -2,6 +2,7 @@
 
 use document::model::Lock;
 use kernel::{Map, ProcessId};
+use locks::Tokens;
 
 use super::{Entry, ServerLogs};
 use crate::facts::{Facts, Lease};
@@ -17,13 +18,11 @@ pub(super) fn assign(logs: &mut ServerLogs, facts: &Facts, topology: &Topology, 
     for (index, lease) in facts.leases.iter().enumerate() {
         let claims = claims_by_worker.get(&lease.worker).map_or(&[][..], Vec::as_slice);
         let of_lock = claims.iter().copied().filter(|claim| claims_lock(&logs.entries[*claim], lease));
-        let entry = match lock {
-            // A repeated request keeps the index of the first one, and that index is the token.
-            Lock::Hazelcast(_) => {
+        let entry = match lock.mechanism().tokens {
+            Tokens::EntryIndex => {
                 of_lock.into_iter().find(|claim| logs.entries[*claim].id.map(|id| id.index) == lease.token)
             }
-            // The leader can answer before the commit, and the entry carries the token.
-            Lock::Felix(_) => {
+            Tokens::InEntry => {
                 of_lock.into_iter().find(|claim| carried_token(&logs.entries[*claim]) == lease.token)
             }
             _ => last_committed_claim(logs, claims, lease),

@@ -2,9 +2,11 @@
 
 use document::limits::EFFECTS_MAX;
 use document::model::{
-    AdvisoryScope, Crash, Delay, Equal, Failover, FailureMode, Fault, Lock, Names, PacketLoss, Partition,
-    PausePoint, Pooler, Scenario, Step, StoreKind, Timestamps,
+    Crash, Delay, Equal, Failover, FailureMode, Fault, Lock, Names, PacketLoss, Partition, PausePoint,
+    Scenario, Step, StoreKind,
 };
+use locks::postgres_advisory::{AdvisoryScope, Pooler};
+use locks::postgres_row::Timestamps;
 
 /// Maximum number of rows that one write inserts.
 const ROWS_MAX: u32 = 1_000_000;
@@ -115,7 +117,7 @@ fn is_client(name: &str, scenario: &Scenario) -> bool {
 /// Returns why a fault cannot be applied to real processes.
 fn fault_obstacle(fault: &Fault, scenario: &Scenario) -> Option<&'static str> {
     const SHARED_POSTGRES: &str = "one PostgreSQL server is used for more than one part of the scenario";
-    let uses_postgres = matches!(scenario.lock, Lock::PostgresRow(_) | Lock::PostgresAdvisory(_));
+    let uses_postgres = scenario.lock.is_database();
     let is_postgres = |name: &str| {
         scenario.store.iter().any(|store| store.name == name) || (uses_postgres && !is_client(name, scenario))
     };

@@ -214,6 +214,6 @@ fn work(worker: &Worker, scenario: &Scenario) -> Work {
         lock: first(worker.locks()),
         store: first(worker.jobs().iter().map(|job| job.store).collect()),
         effects: worker.program.as_deref().and_then(effects).unwrap_or(1),
-        ttl: scenario.lock.for_worker(worker).ttl().0.as_micros(),
+        ttl: scenario.lock_of(worker).ttl().0.as_micros(),
     }
 }

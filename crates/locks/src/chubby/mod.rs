@@ -39,10 +39,12 @@
 //! 2006, sections 2.4, 2.8 and 2.9.
 
 mod client;
+mod kind;
 mod master;
 mod replica;
 
 pub use client::Protocol;
+pub use kind::Settings;
 pub use master::{Lease, LeaseState};
 pub use replica::{Chubby, Config, Holder, Lock};
 
@@ -189,6 +191,12 @@ impl HolderRequest for Request {
             _ => RequestPurpose::Query,
         }
     }
+    fn opens_session(&self) -> bool {
+        matches!(self, Self::OpenSession)
+    }
+    fn claimed_key(&self) -> Option<&Key> {
+        if let Self::Acquire { lock, .. } = self { Some(lock) } else { None }
+    }
 }
 
 impl HolderReply for Reply {
@@ -203,5 +211,12 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         *self == Self::NotAcquired
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        match *self {
+            Self::Released(false) => Some("not-released"),
+            Self::Sequencer(is_valid) => Some(if is_valid { "valid" } else { "invalid" }),
+            _ => None,
+        }
     }
 }

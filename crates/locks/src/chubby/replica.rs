@@ -4,6 +4,7 @@ use kernel::{Map, Mono, Now, ProcessId, Span};
 
 use super::master::{Lease, Master};
 use super::{Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
 use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
@@ -300,5 +301,31 @@ impl Replica for Chubby {
         self.master.answer_due(self.config.reply_before_expiry, now, out);
         let generation = |key: &Key| self.locks.get(key).map_or(0, |lock| lock.generation);
         self.master.expire_due(generation, now, out);
+    }
+}
+
+impl Describe for Chubby {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let name = view.client_names();
+        let client = |session| name(self.client_of(session));
+        for (key, lock) in self.locks() {
+            let holder = StateView::holder_text(lock.holder.map(|holder| client(holder.session)));
+            let active_delay = if lock.active_delay.is_some() { ", in lock-delay" } else { "" };
+            view.add("lock", format!("{key}: {holder}, generation {}{active_delay}", lock.generation));
+        }
+        for (session, lease) in self.leases() {
+            let stands = match lease.state {
+                super::LeaseState::Running => view.until(lease.until),
+                super::LeaseState::Extending => "being extended".to_owned(),
+                super::LeaseState::Expiring => "expired".to_owned(),
+            };
+            view.add("session", format!("{}, {stands}", client(session)));
+        }
+        for (key, deadline) in self.lock_delays() {
+            view.add("lock-delay", format!("{key}, {}", view.until(deadline)));
+        }
+        if self.unconfirmed_sessions() > 0 {
+            view.add("sessions without a KeepAlive yet", self.unconfirmed_sessions().to_string());
+        }
     }
 }

@@ -4,22 +4,11 @@ use std::rc::Rc;
 
 use kernel::Span;
 
+use super::ClaimRule;
 use super::table::UNLIMITED;
 use super::{Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
 use crate::{GrantId, Key, Token};
-
-/// Way in which a client takes the lock.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum ClaimRule {
-    /// One request takes the lock if it is free, and sets the length of the lease.
-    #[default]
-    Atomic,
-    /// One request takes the lock, and another sets the length of the lease.
-    SetThenExpire,
-    /// One request checks that the lock is free, and another takes it.
-    CheckThenSet,
-}
 
 /// Way in which a client releases the lock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,6 +44,11 @@ fn request(request: Request) -> crate::Request {
 }
 
 impl Protocol {
+    /// Returns true if the client checks that the lock is free, and takes it with a second request.
+    pub(crate) fn checks_then_claims(self) -> bool {
+        self.claim == ClaimRule::CheckThenSet
+    }
+
     /// Creates a client that does not do everything in one request.
     pub fn in_steps(claim: ClaimRule, release: ReleaseRule) -> Self {
         Self { claim, release, ..Self::default() }

@@ -2,9 +2,11 @@
 //! requests, answers and the client. The services differ in how their servers decide on a claim.
 
 mod client;
+mod settings;
 mod table;
 
-pub use client::{ClaimRule, Protocol, ReleaseRule};
+pub use client::{Protocol, ReleaseRule};
+pub use settings::{ClaimRule, RowClaim};
 pub(crate) use table::next_token;
 pub use table::{Claim, ClaimTable};
 
@@ -174,6 +176,9 @@ impl HolderRequest for Request {
             Self::Query { .. } => RequestPurpose::Query,
         }
     }
+    fn claimed_key(&self) -> Option<&Key> {
+        if let Self::Claim { lock, .. } = self { Some(lock) } else { None }
+    }
 }
 
 impl HolderReply for Reply {
@@ -186,5 +191,13 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         *self == Self::Taken
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        match *self {
+            Self::Renewed(false) => Some("not-renewed"),
+            Self::Released(false) => Some("not-released"),
+            Self::IsHeld(is_held) => Some(HolderState::name(is_held)),
+            _ => None,
+        }
     }
 }

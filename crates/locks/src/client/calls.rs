@@ -195,10 +195,10 @@ impl Client {
     fn next_reconnect(&mut self, now: Now) -> Option<Mono> {
         let Policy { backoff, retry, .. } = self.config.policy;
         let backoff = backoff?;
-        let (due, pause) = self.reconnect.get_or_insert((now.mono, backoff.initial));
+        let (due, pause) = self.reconnect.get_or_insert((now.mono, backoff.initial.0));
         while *due <= now.mono {
             *due = *due + (*pause).max(retry);
-            *pause = pause.scaled(backoff.percent.into(), 100).min(backoff.max);
+            *pause = pause.scaled(backoff.percent.into(), 100).min(backoff.max.0);
         }
         Some(*due)
     }
@@ -365,7 +365,7 @@ impl Client {
             Purpose::Try(phase)
                 if phase.may_leave_state()
                     && failure == Failure::Timeout
-                    && self.config.policy.on_lost_claim != LostClaim::Resend =>
+                    && self.config.policy.on_lost_claim != LostClaim::Retry =>
             {
                 // The request may have acquired the lock. Release it and start again.
                 return self.abandon_try(now, out);

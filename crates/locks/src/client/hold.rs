@@ -143,7 +143,7 @@ impl Client {
 
     fn stop_reading(&self) -> Option<ClockReading> {
         self.reading_after(match self.config.policy.give_up {
-            GiveUp::After(span) => span,
+            GiveUp::After(span) => span.0,
             // The client counts a lease that it renews without a failure as valid.
             _ if self.config.policy.anchor == Anchor::Failure && self.failures == 0 => {
                 self.ttl.max(self.first_failure_within())

@@ -536,7 +536,7 @@ impl Client {
     fn abandon_try(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
         self.first_attempt = None;
         match self.config.policy.on_lost_claim {
-            LostClaim::Release | LostClaim::Resend => self.end_try(now, out),
+            LostClaim::Release | LostClaim::Retry => self.end_try(now, out),
             LostClaim::Leave => {
                 self.kind.protocol().forget();
                 self.drop_calls(out);

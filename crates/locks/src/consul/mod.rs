@@ -20,10 +20,12 @@
 //! `agent/consul/state/{session,kvs,delay}.go`, `api/lock.go`; memberlist's `state.go` and `config.go`.
 
 mod client;
+mod kind;
 mod replica;
 
 pub use client::Protocol;
-pub use replica::{Consul, Entry, Session, TokenSource};
+pub use kind::{Behavior, ConsulToken, Settings};
+pub use replica::{Consul, Entry, Session};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use kernel::{Keepalive, ProcessId, Span};
@@ -39,15 +41,6 @@ const GOSSIP: Keepalive = Keepalive { idle: Span::from_secs(1), interval: Span::
 
 /// Holder in a request that deletes a key only if it is free.
 const NO_HOLDER: Option<ProcessId> = Some(ProcessId::NONE);
-
-/// Effect of a session's end on its locks.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]
-pub enum Behavior {
-    /// Release the locks.
-    Release,
-    /// Delete the keys, and with them their LockIndex.
-    Delete,
-}
 
 #[derive(Clone, Debug, PartialEq, kernel::TraceText)]
 pub enum Request {
@@ -120,6 +113,19 @@ impl HolderRequest for Request {
             Self::Get { .. } | Self::Watch { .. } => RequestPurpose::Query,
         }
     }
+    fn opens_session(&self) -> bool {
+        matches!(self, Self::CreateSession { .. })
+    }
+    fn claimed_key(&self) -> Option<&Key> {
+        if let Self::Acquire { key, .. } = self { Some(key) } else { None }
+    }
+    fn summarize(&self, entry: &mut crate::EntrySummary) {
+        match *self {
+            Self::DestroySession { expired, .. } => entry.close(expired),
+            Self::FailCheck { .. } => entry.close(true),
+            _ => {}
+        }
+    }
 }
 
 impl HolderReply for Reply {
@@ -134,5 +140,12 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         *self == Self::NotAcquired
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        match *self {
+            Self::Released(false) => Some("not-released"),
+            Self::Got(_) => Some("result"),
+            _ => None,
+        }
     }
 }

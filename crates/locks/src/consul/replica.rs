@@ -2,7 +2,9 @@
 
 use kernel::{Map, Mono, Now, ProcessId, Span};
 
+use super::ConsulToken;
 use super::{Behavior, GOSSIP, HOST_CONNECTIONS, NO_HOLDER, Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
 use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token, claim};
@@ -44,21 +46,12 @@ pub struct Entry {
     pub grant: GrantId,
 }
 
-/// Number used as the fencing token.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TokenSource {
-    /// LockIndex from the sequencer. Belongs to the key and restarts when the key is created again.
-    LockIndex,
-    /// ModifyIndex, taken from the log.
-    ModifyIndex,
-}
-
 /// State of one Consul server.
 #[derive(Clone, Debug)]
 pub struct Consul {
     sessions: Map<u64, Session>,
     keys: Map<Key, Entry>,
-    token: TokenSource,
+    token: ConsulToken,
     /// Expiry of each session. Only the leader has any.
     session_deadlines: Map<u64, Mono>,
     /// End of each lock-delay. Local to this server.
@@ -66,7 +59,7 @@ pub struct Consul {
 }
 
 impl Consul {
-    pub fn new(token: TokenSource) -> Self {
+    pub fn new(token: ConsulToken) -> Self {
         Self {
             sessions: Map::new(),
             keys: Map::new(),
@@ -103,8 +96,8 @@ impl Consul {
 
     fn token_of(&self, entry: &Entry) -> Token {
         Token(match self.token {
-            TokenSource::LockIndex => entry.lock_index,
-            TokenSource::ModifyIndex => entry.grant.0,
+            ConsulToken::LockIndex => entry.lock_index,
+            ConsulToken::ModifyIndex => entry.grant.0,
         })
     }
 
@@ -322,6 +315,24 @@ impl Replica for Consul {
             *until = now.mono + DESTROY_RETRY;
             let destroy = Request::DestroySession { session, expired: true };
             out.proposals.push(crate::Request::Consul(destroy.into()));
+        }
+    }
+}
+
+impl Describe for Consul {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let name = view.client_names();
+        let client = |session| name(self.client_of(session));
+        for (key, entry) in self.keys() {
+            let holder = StateView::holder_text(entry.session.map(client));
+            let (lock, modify) = (entry.lock_index, entry.modify_index);
+            view.add("key", format!("{key}: {holder}, LockIndex {lock}, ModifyIndex {modify}"));
+        }
+        for (session, deadline) in self.session_deadlines() {
+            view.add("session", format!("{}, {}", client(session), view.until(deadline)));
+        }
+        for (key, deadline) in self.lock_delays() {
+            view.add("lock-delay", format!("{key}, {}", view.until(deadline)));
         }
     }
 }

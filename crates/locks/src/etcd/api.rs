@@ -84,8 +84,24 @@ pub enum Request {
     WatchDelete { key: Key, from: u64 },
 }
 
-impl Request {
-    pub(crate) fn purpose(&self) -> RequestPurpose {
+impl crate::kinds::HolderRequest for Request {
+    fn query(key: Key, _grant: Option<crate::Token>, _now: kernel::Now) -> Self {
+        Self::Get { key, serializable: false }
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        self.opens_session().then_some("lease-grant")
+    }
+    fn opens_session(&self) -> bool {
+        matches!(self, Self::Grant(_))
+    }
+    fn claimed_key(&self) -> Option<&Key> {
+        let Self::Txn(txn) = self else { return None };
+        txn.then.iter().find_map(|op| match op {
+            KvOp::Put { key, lease: Some(_), .. } => Some(key),
+            _ => None,
+        })
+    }
+    fn purpose(&self) -> RequestPurpose {
         match self {
             Self::Grant(_) | Self::Txn(_) => RequestPurpose::Claim,
             Self::KeepAlive(_) => RequestPurpose::Renewal,

@@ -17,6 +17,7 @@
 
 mod api;
 mod client;
+mod kind;
 mod kv;
 mod lessor;
 mod server;
@@ -25,6 +26,7 @@ pub use api::{
     Command, Compare, EtcdError, Field, Found, KvOp, Msg, Relation, Reply, Request, Txn, TxnReply,
 };
 pub use client::Protocol;
+pub use kind::{Checkpoint, Settings};
 pub use kv::{Action, Change, Effect, KeyValue, LeaseRecord, State};
 pub use lessor::{Checkpoints, LeaseTimes};
 pub use server::{

@@ -6,6 +6,7 @@ use kernel::{Mono, Now, Span, Wall};
 
 use super::{Cache, Record, Request, Write};
 use crate::Note;
+use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
 
@@ -229,5 +230,11 @@ impl Replica for Felix {
                 owner.schedule_scan(now.mono);
             }
         }
+    }
+}
+
+impl Describe for Felix {
+    fn describe(&self, view: &mut StateView<'_>) {
+        self.cache().describe(view);
     }
 }

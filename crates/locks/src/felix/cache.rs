@@ -3,6 +3,7 @@
 use kernel::{Map, Now, ProcessId, Wall};
 
 use super::{Condition, Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::service::ServiceOutput;
 use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
@@ -165,4 +166,14 @@ impl Cache {
 
 fn freed(lock: &Key, entry: &Entry, how: Freed, offset: u64) -> Note {
     Note::Freed { lock: lock.clone(), grant: GrantId(entry.nonce), how, revision: Some(offset) }
+}
+
+impl Describe for Cache {
+    fn describe(&self, view: &mut StateView<'_>) {
+        view.add("log end", format!("offset {}", self.tail()));
+        for (lock, entry) in self.iter() {
+            let (holder, until) = (view.name(entry.holder), crate::ClockReading::Wall(entry.expiry).text());
+            view.add("key", format!("{lock}: held by {holder} until {until}, version {}", entry.version));
+        }
+    }
 }

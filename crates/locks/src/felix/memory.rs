@@ -4,6 +4,7 @@ use kernel::{Mono, Now, Span, StartReason};
 
 use super::Cache;
 use crate::Note;
+use crate::kinds::{Describe, StateView};
 use crate::service::{Caller, Service, ServiceOutput};
 
 const SCAN_EVERY: Span = Span::from_secs(1);
@@ -59,5 +60,11 @@ impl Service for MemoryCache {
             self.cache.apply(&self.cache.next_record(write), true, out);
         }
         self.schedule_scan(now.mono);
+    }
+}
+
+impl Describe for MemoryCache {
+    fn describe(&self, view: &mut StateView<'_>) {
+        self.cache().describe(view);
     }
 }

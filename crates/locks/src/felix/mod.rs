@@ -41,11 +41,13 @@
 mod broker;
 mod cache;
 mod client;
+mod kind;
 mod memory;
 
 pub use broker::{Consistency, Felix};
 pub use cache::{Cache, Entry, Record, Write};
 pub use client::Protocol;
+pub use kind::{Acknowledgement, Settings};
 pub use memory::MemoryCache;
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
@@ -108,6 +110,14 @@ impl HolderRequest for Request {
             Self::Get { .. } | Self::Watch { .. } | Self::Record(_) => RequestPurpose::Query,
         }
     }
+    fn summarize(&self, entry: &mut crate::EntrySummary) {
+        let Self::Record(record) = self else { return };
+        entry.name = kernel::TraceText::word(&record.write);
+        if let Write::Put(key, put) = &record.write {
+            (entry.client, entry.claims, entry.token) =
+                (put.holder, Some(key.clone()), Some(crate::Token(put.version)));
+        }
+    }
 }
 
 impl HolderReply for Reply {
@@ -119,5 +129,12 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         matches!(self, Self::Put { applied: false, .. } | Self::Got(Some(_)))
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        Some(match *self {
+            Self::Put { applied: true, .. } | Self::Deleted(true) => "applied",
+            Self::Put { applied: false, .. } | Self::Deleted(false) => "not-applied",
+            Self::Got(_) => "result",
+        })
     }
 }

@@ -8,9 +8,11 @@
 //! writers never overlap; the price is a gap between them.
 
 mod client;
+mod kind;
 mod server;
 
 pub use client::Protocol;
+pub use kind::Settings;
 pub use server::{Flag, FlagServer};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
@@ -74,5 +76,8 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         matches!(self, Self::FlagState { taken: true, .. })
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        matches!(*self, Self::Done(false)).then_some("refused")
     }
 }

@@ -3,6 +3,7 @@
 use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
 use super::{Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
@@ -139,5 +140,15 @@ impl Service for FlagServer {
             }
             !over
         });
+    }
+}
+
+impl Describe for FlagServer {
+    fn describe(&self, view: &mut StateView<'_>) {
+        for (lock, flag) in self.flags() {
+            let writer = flag.writer.map_or("no writer", |(_, writer)| view.name(writer));
+            let since = if flag.until.is_some() { "active" } else { "not started" };
+            view.add("flag", format!("{lock}: {writer}, {since}, epoch {}", flag.epoch));
+        }
     }
 }

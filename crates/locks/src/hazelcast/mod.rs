@@ -25,9 +25,11 @@
 //! `cp/internal/session/AbstractProxySessionManager.java`, `config/cp/CPSubsystemConfig.java`.
 
 mod client;
+mod kind;
 mod replica;
 
 pub use client::Protocol;
+pub use kind::Settings;
 pub use replica::{FencedLock, Hazelcast, LockRequest, Session};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
@@ -106,6 +108,12 @@ impl HolderRequest for Request {
             _ => RequestPurpose::Query,
         }
     }
+    fn opens_session(&self) -> bool {
+        matches!(self, Self::CreateSession)
+    }
+    fn claimed_key(&self) -> Option<&Key> {
+        if let Self::Lock { lock, .. } = self { Some(lock) } else { None }
+    }
 }
 
 impl HolderReply for Reply {
@@ -117,5 +125,12 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         *self == Self::Queued
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        match *self {
+            Self::Unlocked(false) => Some("not-unlocked"),
+            Self::IsLocked(is_held) => Some(HolderState::name(is_held)),
+            _ => None,
+        }
     }
 }

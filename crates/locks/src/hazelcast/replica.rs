@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use kernel::{Map, Mono, Now, ProcessId, Span, Wall};
 
 use super::{Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
 use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
@@ -321,6 +322,25 @@ impl Replica for Hazelcast {
         let sessions: Vec<(u64, u64)> = over.map(|(session, info)| (*session, info.version)).collect();
         if !sessions.is_empty() {
             out.proposals.push(crate::Request::Hazelcast(Request::Expire { sessions }.into()));
+        }
+    }
+}
+
+impl Describe for Hazelcast {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let name = view.client_names();
+        let client = |session| name(self.client_of(session));
+        for (key, lock) in self.locks() {
+            if let Some((owner, _)) = lock.owner {
+                view.add("lock", format!("{key}: held by {}, fence {}", client(owner.session), owner.index));
+            }
+            for wait in &lock.waiting {
+                view.add("waiting", format!("{}, request {}", client(wait.session), wait.index));
+            }
+        }
+        for (number, session) in self.sessions() {
+            let until = crate::ClockReading::Wall(session.expires).text();
+            view.add("session", format!("{}, version {}, until {until}", client(number), session.version));
         }
     }
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use kernel::{ProcessId, Wall};
 
-use super::{Reply, Request, RequestPurpose};
+use super::{HolderRequest as _, Reply, Request, RequestPurpose};
 use crate::{Key, claim, etcd, redis_replicated, regions, replicated};
 
 /// Message between servers and clients.
@@ -115,7 +115,7 @@ impl Msg {
     pub fn purpose(&self) -> Option<RequestPurpose> {
         match self {
             Self::Etcd(etcd::Msg::Request { request, .. }) => Some(request.purpose()),
-            Self::Request { request, .. } => Some(request.purpose()),
+            Self::Request { request, .. } => Some(request.inner().purpose()),
             _ => None,
         }
     }

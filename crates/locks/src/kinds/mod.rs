@@ -1,22 +1,28 @@
-//! One interface to every kind of lock service, for the scenarios that run them and the workers
-//! that embed their clients.
-//!
-//! To add a service on a replicated log, write a module beside `consul` and add a line to
-//! `registry`. A service of another shape also needs a variant in [`AnyService`].
+//! One interface to every kind of lock service, for the documents that configure them, the scenarios that run them and the
+//! workers that embed their clients.
 
+mod kind;
+mod lock;
+mod log;
+mod mechanism;
 mod message;
+pub(crate) mod prelude;
 mod query;
 mod registry;
 mod server;
-mod single;
 mod types;
+mod view;
 
+pub use kind::{Feature, Kind, LockSample, Phrases, Shape, WaitSupport};
+pub use lock::Usage;
+pub use log::{Log, Reads};
+pub use mechanism::{Connection, Expiry, Hold, Mechanism, Queue, Replicas, Replication, Tokens};
 pub(crate) use message::ClientMessage;
-pub use message::Msg;
-pub use message::Peer;
+pub use message::{Msg, Peer};
 pub use query::{HolderQuery, HolderState, RequestPurpose};
 pub(crate) use query::{HolderReply, HolderRequest};
-pub use registry::{AnyReplica, ClientKind, Reply, Request};
+pub use registry::{AnyReplica, AnyService, ClientKind, KINDS, Lock, Reply, Request};
 pub use server::{Server, ServerConfig};
-pub use single::AnyService;
 pub use types::{Disk, ServerTimer, ServerTypes, Write};
+pub(crate) use view::Describe;
+pub use view::StateView;

@@ -3,7 +3,7 @@
 use kernel::{Now, Span};
 
 use super::{Msg, Request};
-use crate::{Key, Token, etcd};
+use crate::{EntrySummary, Key, Token, etcd};
 
 /// Query whether a lock is held, for example by a sweeper.
 #[derive(Clone, Debug)]
@@ -37,15 +37,36 @@ impl HolderState {
     pub(crate) fn held(held: bool) -> Self {
         if held { Self::Held } else { Self::Free }
     }
+
+    /// Returns the name of an answer that says only whether a lock is held.
+    pub(crate) const fn name(held: bool) -> &'static str {
+        if held { "held" } else { "free" }
+    }
 }
 
 /// Requests of a service, of which one asks for the holder of a lock.
-pub(crate) trait HolderRequest: Into<Request> {
+pub(crate) trait HolderRequest {
     /// Creates the request that asks for the holder. A service that can tell grants apart asks about
     /// `grant`, if there is one.
-    fn query(lock: Key, grant: Option<Token>, now: Now) -> Self;
+    fn query(lock: Key, grant: Option<Token>, now: Now) -> Self
+    where
+        Self: Sized;
     /// Returns the purpose of the request, by which a fault can select it.
     fn purpose(&self) -> RequestPurpose;
+    /// Returns the name for pictures, if it is not the word in the trace.
+    fn other_name(&self) -> Option<&'static str> {
+        None
+    }
+    /// Returns true if the request opens a session, or asks for a lease.
+    fn opens_session(&self) -> bool {
+        false
+    }
+    /// Returns the key that the request tries to take, if it goes through a replicated log.
+    fn claimed_key(&self) -> Option<&Key> {
+        None
+    }
+    /// Completes the summary of the log entry with this request.
+    fn summarize(&self, _entry: &mut EntrySummary) {}
 }
 
 /// Purpose of a client's request.
@@ -65,6 +86,10 @@ pub enum RequestPurpose {
 pub(crate) trait HolderReply {
     /// Returns the state of the lock; `None` for replies to other requests.
     fn holder_state(&self) -> Option<HolderState>;
+    /// Returns the name for pictures, if it is not the word in the trace.
+    fn other_name(&self) -> Option<&'static str> {
+        None
+    }
     /// Returns true if the reply tells a client that wants the lock that another client has it.
     fn is_taken(&self) -> bool {
         false
@@ -77,22 +102,18 @@ pub(crate) trait HolderReply {
 }
 
 impl HolderQuery {
-    pub(super) fn new<R: HolderRequest>(lock: &Key) -> Self {
+    pub(super) fn new<R: HolderRequest + Into<Request>>(lock: &Key) -> Self {
         let request = |lock: &Key, grant, now| R::query(lock.clone(), grant, now).into();
         Self { lock: lock.clone(), grant: None, request }
     }
 
-    /// Asks about an etcd lock: about its key or, if clients queue for it, about the newest key of
-    /// the queue. In a queue, each grant has a key of its own.
-    pub(super) fn etcd(lock: &Key, has_queue: bool) -> Self {
-        let key = |lock: &Key, _: Option<Token>, _: Now| {
-            etcd::Request::Get { key: lock.clone(), serializable: false }.into()
-        };
-        let queue = |lock: &Key, grant: Option<Token>, _: Now| {
+    /// Asks about the newest key of a queue in etcd, in which each grant has a key of its own.
+    pub(super) fn of_etcd_queue(lock: &Key) -> Self {
+        let request = |lock: &Key, grant: Option<Token>, _: Now| {
             let (prefix, revision) = (format!("{lock}/").into(), grant.map_or(u64::MAX, |grant| grant.0));
             etcd::Request::LastCreatedBefore { prefix, revision }.into()
         };
-        Self { lock: lock.clone(), grant: None, request: if has_queue { queue } else { key } }
+        Self { lock: lock.clone(), grant: None, request }
     }
 
     /// Returns the query for one grant: whether the grant with `token` still exists.

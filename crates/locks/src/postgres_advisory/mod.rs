@@ -29,12 +29,14 @@
 //! and `server_round_robin`.
 
 mod client;
+mod kind;
 mod pool;
 mod server;
 
 pub use client::Protocol;
+pub use kind::{AdvisoryScope, Pooler, Settings};
 pub use pool::Pool;
-pub use server::{Config, LockHold, Postgres, Scope};
+pub use server::{Config, LockHold, Postgres};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use crate::{GrantId, Key};
@@ -101,5 +103,13 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         *self == Self::Taken
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        match *self {
+            Self::Unlocked(false) => Some("not-unlocked"),
+            Self::Connected(false) => Some("not-connected"),
+            Self::IsHeld(is_held) => Some(HolderState::name(is_held)),
+            _ => None,
+        }
     }
 }

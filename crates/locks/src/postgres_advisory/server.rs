@@ -3,22 +3,15 @@
 
 use kernel::{Keepalive, Map, Mono, Now, ProcessId, Span, StartReason};
 
+use super::AdvisoryScope;
 use super::{Pool, Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{Freed, GrantId, Granted, Key, LeaseId, Note, database};
 
-/// Event that frees a lock without an unlock.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Scope {
-    /// End of the session.
-    Session,
-    /// End of the transaction.
-    Transaction,
-}
-
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Config {
-    pub scope: Scope,
+    pub scope: AdvisoryScope,
     /// Detects clients that are gone.
     pub keepalive: Keepalive,
 }
@@ -118,7 +111,7 @@ impl Postgres {
 
     /// Returns true if a lock pins its pool connection until the transaction ends.
     fn pins_backend(&self) -> bool {
-        self.config.scope == Scope::Transaction
+        self.config.scope == AdvisoryScope::Transaction
     }
 
     fn lend(&mut self, session: u64) -> Option<u64> {
@@ -264,7 +257,9 @@ impl Postgres {
                 out.note(freed(&lock, *hold, Freed::Disconnected));
             }
             if !gone.is_empty() {
-                if let Some(pool) = self.pool.as_mut().filter(|_| self.config.scope == Scope::Transaction) {
+                if let Some(pool) =
+                    self.pool.as_mut().filter(|_| self.config.scope == AdvisoryScope::Transaction)
+                {
                     pool.close(backend, now.mono);
                 }
                 self.grant_next(&lock, out);
@@ -381,6 +376,26 @@ impl Service for Postgres {
         let closed = self.pool.as_mut().map_or_else(Vec::new, |pool| pool.recycle(now.mono));
         if !closed.is_empty() {
             self.free_disconnected(|backend, _| closed.contains(&backend), now, out);
+        }
+    }
+}
+
+impl Describe for Postgres {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let pooled = self.pool().is_some();
+        for (lock, backend, holds, waiting) in self.locks() {
+            let names: Vec<&str> = holds.iter().map(|hold| view.name(hold.client)).collect();
+            let on = if pooled { format!(" on connection {backend}") } else { String::new() };
+            view.add("lock", format!("{lock}: held by {}{on}", names.join(" and ")));
+            if waiting > 0 {
+                view.add("waiting", waiting.to_string());
+            }
+        }
+        for (number, lent) in self.pool().into_iter().flat_map(Pool::connections) {
+            view.add("connection", format!("{number}: {}", if lent { "in use" } else { "idle" }));
+        }
+        if self.locks().next().is_none() {
+            view.add("locks", "all free".into());
         }
     }
 }

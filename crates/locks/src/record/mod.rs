@@ -6,9 +6,11 @@
 
 mod client;
 mod server;
+mod takeover;
 
 pub use client::{ExpiryRule, Protocol, RecordRules};
 pub use server::{Records, TokenSource};
+pub use takeover::Takeover;
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use kernel::{ProcessId, Span, Wall};
@@ -111,5 +113,8 @@ impl HolderReply for Reply {
     }
     fn is_taken(&self) -> bool {
         matches!(self, Self::Got(Some(kept)) if kept.record.holder.is_some())
+    }
+    fn other_name(&self) -> Option<&'static str> {
+        matches!(*self, Self::Got(_)).then_some("result")
     }
 }

@@ -4,6 +4,7 @@ use kernel::{Map, Mono, Now, ProcessId, StartReason};
 
 use super::{Put, Reply, Request, StoredRecord};
 use crate::kinds::Peer;
+use crate::kinds::{Describe, StateView};
 use crate::regions::{Arrived, Item, Region};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
@@ -184,6 +185,20 @@ impl Service for Records {
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         if let Some(region) = &mut self.region {
             region.on_deadline(now, out);
+        }
+    }
+}
+
+impl Describe for Records {
+    fn describe(&self, view: &mut StateView<'_>) {
+        for (lock, kept) in self.iter() {
+            let holder = kept.record.holder.map_or("no holder", |holder| view.name(holder));
+            let (version, duration) = (kept.version, format::base::text::length(kept.record.duration));
+            view.add("record", format!("{lock}: {holder}, duration {duration}, version {version}"));
+            view.add("transitions", kept.transitions.to_string());
+        }
+        if self.iter().next().is_none() {
+            view.add("records", "none".into());
         }
     }
 }

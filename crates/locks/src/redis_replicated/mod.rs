@@ -17,10 +17,12 @@
 
 mod backlog;
 mod failover;
+mod kind;
 mod replication;
 mod votes;
 mod wait;
 
+pub use kind::Settings;
 use std::cmp::Reverse;
 use std::rc::Rc;
 
@@ -33,6 +35,7 @@ pub use self::replication::{Peer, State};
 use self::votes::Votes;
 use self::wait::DeferredReply;
 use crate::claim::{Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::redis::Redis;
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{Note, kinds};
@@ -236,5 +239,14 @@ impl Service for RedisReplicated {
 
     fn leader_term(&self) -> Option<u64> {
         self.is_primary.then_some(self.epoch)
+    }
+}
+
+impl Describe for RedisReplicated {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let role = if self.is_primary() { "primary" } else { "replica" };
+        view.add("role", role.into());
+        view.add("replication offset", self.offset().to_string());
+        self.redis().describe(view);
     }
 }

@@ -5,14 +5,14 @@ use std::rc::Rc;
 
 use kernel::{Mono, Span};
 
-use super::{Reply, Request, TokenSource};
+use super::{Reply, Request, ZookeeperToken};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
 use crate::{GrantId, Key, Token, Wait};
 
 /// Client state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Protocol {
-    token: TokenSource,
+    token: ZookeeperToken,
     session: Option<u64>,
     /// Negotiated session timeout.
     timeout: Span,
@@ -30,7 +30,7 @@ fn request(request: Request) -> crate::Request {
 
 impl Protocol {
     /// Creates a client that uses this number as its fencing token.
-    pub fn new(token: TokenSource) -> Self {
+    pub fn new(token: ZookeeperToken) -> Self {
         Self {
             token,
             session: None,
@@ -57,8 +57,8 @@ impl Protocol {
             _ if !nodes.iter().any(|(number, _)| *number == own) => self.verify(),
             None => {
                 let token = match self.token {
-                    TokenSource::Czxid => czxid,
-                    TokenSource::Sequence => own,
+                    ZookeeperToken::Czxid => czxid,
+                    ZookeeperToken::Sequence => own,
                 };
                 self.held = self.session.zip(self.node);
                 Step::Hold { grant: GrantId(czxid), token: Some(Token(token)), lease: None }

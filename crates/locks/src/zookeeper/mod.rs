@@ -18,10 +18,12 @@
 //! `server/quorum/{Leader,Learner,LearnerSessionTracker}.java`, Curator's `LockInternals`.
 
 mod client;
+mod kind;
 mod replica;
 
 pub use client::Protocol;
-pub use replica::{Node, Session, TokenSource, ZooKeeper};
+pub use kind::{Settings, ZookeeperToken};
+pub use replica::{Node, Session, ZooKeeper};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use kernel::Span;
@@ -122,6 +124,17 @@ impl HolderRequest for Request {
                 RequestPurpose::Release
             }
             Self::Touch { .. } | Self::Children { .. } | Self::Watch { .. } => RequestPurpose::Query,
+        }
+    }
+    fn opens_session(&self) -> bool {
+        matches!(self, Self::Connect { .. })
+    }
+    fn claimed_key(&self) -> Option<&Key> {
+        if let Self::Create { lock, .. } = self { Some(lock) } else { None }
+    }
+    fn summarize(&self, entry: &mut crate::EntrySummary) {
+        if let Self::Close { expired, .. } = *self {
+            entry.close(expired);
         }
     }
 }

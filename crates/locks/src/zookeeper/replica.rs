@@ -3,7 +3,9 @@
 use kernel::{Map, Mono, Now, ProcessId, Span};
 use raft::LogId;
 
+use super::ZookeeperToken;
 use super::{Reply, Request};
+use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
 use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
@@ -30,20 +32,11 @@ struct LockNode {
     nodes: Map<u64, Node>,
 }
 
-/// Number used as the fencing token.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TokenSource {
-    /// Zxid of the node's creation.
-    Czxid,
-    /// Sequence number of the node.
-    Sequence,
-}
-
 /// State of one ZooKeeper server.
 #[derive(Clone, Debug)]
 pub struct ZooKeeper {
     tick: Span,
-    token: TokenSource,
+    token: ZookeeperToken,
     /// Deletes the node of a lock with its last child.
     deletes_empty_parents: bool,
     /// Interval at which the leader deletes empty container nodes. Zero: never.
@@ -65,7 +58,7 @@ pub struct ZooKeeper {
 impl ZooKeeper {
     /// Creates an empty server. `zxid` is the last transaction before the simulation: epoch and
     /// counter.
-    pub fn new(tick: Span, token: TokenSource, zxid: (u64, u64)) -> Self {
+    pub fn new(tick: Span, token: ZookeeperToken, zxid: (u64, u64)) -> Self {
         Self {
             tick,
             token,
@@ -211,8 +204,8 @@ impl ZooKeeper {
             grant: GrantId(node.czxid),
             lease: LeaseId(node.session),
             token: Some(Token(match self.token {
-                TokenSource::Czxid => node.czxid,
-                TokenSource::Sequence => *sequence,
+                ZookeeperToken::Czxid => node.czxid,
+                ZookeeperToken::Sequence => *sequence,
             })),
             deadline: Some(ClockReading::Mono(until)),
         })));
@@ -419,5 +412,22 @@ impl Replica for ZooKeeper {
         }
         self.close_overdue(now, out);
         self.delete_containers(now.mono, out);
+    }
+}
+
+impl Describe for ZooKeeper {
+    fn describe(&self, view: &mut StateView<'_>) {
+        let name = view.client_names();
+        let client = |session| name(self.client_of(session));
+        view.add("last zxid", format!("{:#x}", self.last_zxid()));
+        for (lock, nodes) in self.locks() {
+            for (number, node) in nodes {
+                let owner = client(node.session);
+                view.add("node", format!("{lock}/{number:010}: {owner}, czxid {:#x}", node.czxid));
+            }
+        }
+        for (session, deadline) in self.expiry_buckets() {
+            view.add("session", format!("{}, {}", client(session), view.until(deadline)));
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! Consul: sessions and keys on the servers, and the client.
 
 use kernel::ProcessId;
-use locks::consul::{Behavior, Consul, Entry, Protocol, Reply, Request, TokenSource};
+use locks::consul::{Behavior, Consul, ConsulToken, Entry, Protocol, Reply, Request};
 use locks::{AnyReplica, ClientKind, EndReason, Freed, Note, Policy, Wait};
 
 use crate::common::worlds::{self, FaultClass, Faults, RandomWorld};
@@ -17,7 +17,7 @@ const FIRST: u64 = 2;
 /// Creates a world in which the workers' sessions have this lock-delay.
 fn lab_with(setup: &Setup, behavior: Behavior, lock_delay: u64) -> Harness {
     let kind = ClientKind::Consul(Protocol::new(behavior, ms(lock_delay)));
-    setup.log(&AnyReplica::Consul(Consul::new(TokenSource::LockIndex)), kind)
+    setup.log(&AnyReplica::Consul(Consul::new(ConsulToken::LockIndex)), kind)
 }
 fn harness() -> Harness {
     lab_with(&Setup::default(), Behavior::Release, 15_000)
@@ -437,10 +437,10 @@ fn world(seed: u64) -> RandomWorld {
     worlds::replicated(seed, &Faults::Any(FaultClass::Loss), kept, |dice, _| {
         let lock_delay = ms(dice.pick([0, 500, 2_000]));
         // The LockIndex only increases while the key exists.
-        let index = dice.pick([TokenSource::LockIndex, TokenSource::ModifyIndex]);
+        let index = dice.pick([ConsulToken::LockIndex, ConsulToken::ModifyIndex]);
         let behavior = match index {
-            TokenSource::LockIndex => Behavior::Release,
-            TokenSource::ModifyIndex => dice.pick([Behavior::Release, Behavior::Delete]),
+            ConsulToken::LockIndex => Behavior::Release,
+            ConsulToken::ModifyIndex => dice.pick([Behavior::Release, Behavior::Delete]),
         };
         let protocol = Protocol::new(behavior, lock_delay);
         (AnyReplica::Consul(Consul::new(index)), ClientKind::Consul(protocol))

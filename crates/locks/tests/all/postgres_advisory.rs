@@ -2,21 +2,21 @@
 //! functions, both directly and behind PgBouncer in transaction mode.
 
 use kernel::{FailureMode, FaultAction, Keepalive, ProcessId, Target};
-use locks::postgres_advisory::{Config, Pool, Postgres, Protocol, Scope};
+use locks::postgres_advisory::{AdvisoryScope, Config, Pool, Postgres, Protocol};
 use locks::service::Durability;
 use locks::{AnyService, ClientKind, Freed, Note, Policy, Wait};
 
 use crate::common::service_script::check;
 use crate::common::{Command, Harness, POLICY, Role, Run, isolate, ms, pause, s};
 
-fn postgres(scope: Scope, pool: Option<Pool>) -> AnyService {
+fn postgres(scope: AdvisoryScope, pool: Option<Pool>) -> AnyService {
     let keepalive = Keepalive { idle: s(10), interval: s(2), count: 3 };
     AnyService::PostgresAdvisory(Postgres::new(Config { scope, keepalive }, pool))
 }
 
 #[test]
 fn a_lock_is_its_session_s_until_it_unlocks() {
-    for scope in [Scope::Session, Scope::Transaction] {
+    for scope in [AdvisoryScope::Session, AdvisoryScope::Transaction] {
         check(
             &postgres(scope, None),
             Durability::Never,
@@ -40,7 +40,7 @@ fn a_lock_is_its_session_s_until_it_unlocks() {
 #[test]
 fn a_restart_frees_everything() {
     check(
-        &postgres(Scope::Session, None),
+        &postgres(AdvisoryScope::Session, None),
         Durability::Never,
         "try job a            -> granted
          wait 1s
@@ -56,7 +56,7 @@ fn a_restart_frees_everything() {
 #[test]
 fn behind_a_pool_two_have_the_lock_and_two_must_unlock() {
     check(
-        &postgres(Scope::Session, Some(Pool::new(2, s(360), s(600), false))),
+        &postgres(AdvisoryScope::Session, Some(Pool::new(2, s(360), s(600), false))),
         Durability::Never,
         "try job a            -> granted
          try job b            -> granted
@@ -73,7 +73,7 @@ fn behind_a_pool_two_have_the_lock_and_two_must_unlock() {
 #[test]
 fn behind_a_pool_an_unlock_on_another_connection_unlocks_nothing() {
     check(
-        &postgres(Scope::Session, Some(Pool::new(2, s(360), s(600), true))),
+        &postgres(AdvisoryScope::Session, Some(Pool::new(2, s(360), s(600), true))),
         Durability::Never,
         "try job a            -> granted
          unlock job a         -> not its own
@@ -89,7 +89,7 @@ fn behind_a_pool_an_unlock_on_another_connection_unlocks_nothing() {
 fn behind_a_pool_a_transaction_keeps_its_connection() {
     for round_robin in [false, true] {
         check(
-            &postgres(Scope::Transaction, Some(Pool::new(2, s(360), s(600), round_robin))),
+            &postgres(AdvisoryScope::Transaction, Some(Pool::new(2, s(360), s(600), round_robin))),
             Durability::Never,
             "try job a            -> granted
              try job b            -> taken
@@ -106,7 +106,7 @@ const QUEUE: Policy = Policy { wait: Wait::Queue, renew_every: s(5), ..POLICY };
 
 fn two(pool: Option<Pool>) -> (Harness, ProcessId, ProcessId) {
     let kind = ClientKind::Advisory(Protocol::default());
-    let mut harness = Harness::of(1, &postgres(Scope::Session, pool), Durability::Never, kind, ms(1));
+    let mut harness = Harness::of(1, &postgres(AdvisoryScope::Session, pool), Durability::Never, kind, ms(1));
     let a = harness.worker(QUEUE, &[(0, Command::Acquire)]);
     let b = harness.worker(QUEUE, &[(500, Command::Acquire)]);
     (harness, a, b)

@@ -1,38 +1,38 @@
 //! PostgreSQL row. Expected results follow `INSERT … ON CONFLICT DO UPDATE … WHERE expires <
 //! clock_timestamp()`.
 
-use locks::postgres_row::{PostgresRow, Release};
+use locks::postgres_row::{PostgresRow, RowRelease};
 use locks::service::Durability;
 use locks::{AnyService, ClientKind, Policy, Token, Wait, claim};
 
 use crate::common::service_script::check;
 use crate::common::{Command, Harness, N1, POLICY, crash, ms, s, wall_step};
 
-fn row(first: u64, release: Release) -> AnyService {
+fn row(first: u64, release: RowRelease) -> AnyService {
     AnyService::PostgresRow(PostgresRow::new(Token(first), release))
 }
 
-fn script(release: Release, text: &str) {
+fn script(release: RowRelease, text: &str) {
     check(&row(0, release), Durability::BeforeAnswer, text);
 }
 
 #[test]
 fn a_row_is_inserted_with_token_1_and_counts_up_from_what_is_there() {
     script(
-        Release::KeepsRow,
+        RowRelease::Keep,
         "look job a        -> free
          claim job a 10s   -> token 1
          claim job b 10s   -> taken
          look job b        -> held",
     );
-    check(&row(41, Release::KeepsRow), Durability::BeforeAnswer, "claim job a 10s -> token 42");
+    check(&row(41, RowRelease::Keep), Durability::BeforeAnswer, "claim job a 10s -> token 42");
 }
 
 /// `expires < clock_timestamp()` is strict, with a resolution of one microsecond.
 #[test]
 fn a_row_is_free_when_its_expiry_is_behind() {
     script(
-        Release::KeepsRow,
+        RowRelease::Keep,
         "claim job a 10s   -> token 1
          wait 10s
          claim job b 10s   -> taken
@@ -46,7 +46,7 @@ fn a_row_is_free_when_its_expiry_is_behind() {
 #[test]
 fn a_renewal_is_in_time_until_the_expiry_is_behind() {
     script(
-        Release::KeepsRow,
+        RowRelease::Keep,
         "claim job a 10s   -> token 1
          wait 10s
          renew job a 10s   -> renewed
@@ -62,7 +62,7 @@ fn a_renewal_is_in_time_until_the_expiry_is_behind() {
 #[test]
 fn a_release_that_keeps_the_row_keeps_its_token() {
     script(
-        Release::KeepsRow,
+        RowRelease::Keep,
         "claim job a 10s   -> token 1
          release job b     -> not its own
          release job a     -> released
@@ -76,7 +76,7 @@ fn a_release_that_keeps_the_row_keeps_its_token() {
 #[test]
 fn a_release_that_deletes_the_row_begins_again_at_token_1() {
     script(
-        Release::DeletesRow,
+        RowRelease::Delete,
         "claim job a 10s   -> token 1
          wait 10.000001s
          claim job b 10s   -> token 2
@@ -87,7 +87,7 @@ fn a_release_that_deletes_the_row_begins_again_at_token_1() {
     );
     // This also applies to a row with a high counter.
     check(
-        &row(41, Release::DeletesRow),
+        &row(41, RowRelease::Delete),
         Durability::BeforeAnswer,
         "claim job a 10s   -> token 42
          release job a     -> released
@@ -98,7 +98,7 @@ fn a_release_that_deletes_the_row_begins_again_at_token_1() {
 #[test]
 fn a_restart_loses_nothing_and_its_time_counts() {
     script(
-        Release::KeepsRow,
+        RowRelease::Keep,
         "claim job a 10s   -> token 1
          wait 4s
          down 6s
@@ -116,7 +116,7 @@ const POLL: Policy = Policy { wait: Wait::Poll(s(1)), ..POLICY };
 #[test]
 fn clients_clocks_do_not_matter_and_the_servers_does() {
     for (step, since) in [(0, None), (7_000, None), (9_000, Some(5_102))] {
-        let service = row(0, Release::KeepsRow);
+        let service = row(0, RowRelease::Keep);
         let kind = ClientKind::Claim(claim::Protocol::default());
         let mut harness = Harness::of(1, &service, Durability::BeforeAnswer, kind, ms(1));
         let a = harness.worker(POLL, &[(0, Command::Acquire)]);

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use kernel::{Keepalive, SimTime, Span};
 use locks::dynamodb_item::DynamodbItem;
-use locks::postgres_advisory::{Config, Postgres, Scope};
-use locks::postgres_row::{PostgresRow, Release};
+use locks::postgres_advisory::{AdvisoryScope, Config, Postgres};
+use locks::postgres_row::{PostgresRow, RowRelease};
 use locks::service::Durability;
-use locks::zookeeper::{Protocol, Reply, Request, TokenSource, ZooKeeper};
+use locks::zookeeper::{Protocol, Reply, Request, ZooKeeper, ZookeeperToken};
 use locks::{AnyReplica, AnyService, ClientKind, Msg, Token, dynamodb_lock_client, kubernetes, redis};
 
 use crate::common::script::{self, Language, word};
@@ -25,11 +25,11 @@ fn play(server: &[&str], script: &str) {
         "etcd" => etcd_script::check(&Setup::leases(|times| times.min_ttl = s(2)), N1, script),
         "redis" => service(AnyService::Redis(redis::Redis::new(false, Token(0))), durability),
         "redis-counter" => service(AnyService::Redis(redis::Redis::new(true, Token(0))), durability),
-        "postgres-row" => row(Release::KeepsRow),
-        "postgres-row-delete" => row(Release::DeletesRow),
+        "postgres-row" => row(RowRelease::Keep),
+        "postgres-row-delete" => row(RowRelease::Delete),
         "postgres-advisory" => {
             let keepalive = Keepalive { idle: s(7_200), interval: s(75), count: 9 };
-            let config = Config { scope: Scope::Session, keepalive };
+            let config = Config { scope: AdvisoryScope::Session, keepalive };
             service(AnyService::PostgresAdvisory(Postgres::new(config, None)), durability);
         }
         "dynamodb-item" => {
@@ -41,8 +41,8 @@ fn play(server: &[&str], script: &str) {
         }
         "kubernetes" => service(AnyService::Records(kubernetes::server(0)), Durability::BeforeAnswer),
         "zookeeper" => {
-            let token = TokenSource::Czxid;
-            let zookeeper = AnyReplica::ZooKeeper(ZooKeeper::new(ms(500), token, (1, 0)));
+            let token = ZookeeperToken::Czxid;
+            let zookeeper = AnyReplica::Zookeeper(ZooKeeper::new(ms(500), token, (1, 0)));
             let harness = Setup::default().log(&zookeeper, ClientKind::ZooKeeper(Protocol::new(token)));
             script::check(harness, N1, ZooKeeperScript, script);
         }

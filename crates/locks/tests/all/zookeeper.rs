@@ -1,7 +1,7 @@
 //! ZooKeeper: sessions and nodes on the servers, and the client.
 
 use kernel::ProcessId;
-use locks::zookeeper::{Protocol, Reply, Request, TokenSource, ZooKeeper};
+use locks::zookeeper::{Protocol, Reply, Request, ZooKeeper, ZookeeperToken};
 use locks::{AnyReplica, ClientKind, EndReason, Freed, Note, Policy};
 
 use crate::common::worlds::{self, FaultClass, Faults, RandomWorld};
@@ -17,13 +17,13 @@ const fn zxid(counter: u64) -> u64 {
 /// Id of the session opened by the first transaction.
 const FIRST: u64 = zxid(1);
 
-fn lab_with(setup: &Setup, token: TokenSource, tick: u64) -> Harness {
+fn lab_with(setup: &Setup, token: ZookeeperToken, tick: u64) -> Harness {
     let service = ZooKeeper::new(ms(tick), token, (1, 0));
-    setup.log(&AnyReplica::ZooKeeper(service), ClientKind::ZooKeeper(Protocol::new(token)))
+    setup.log(&AnyReplica::Zookeeper(service), ClientKind::ZooKeeper(Protocol::new(token)))
 }
 /// Creates a world with ticks of half a second.
 fn harness() -> Harness {
-    lab_with(&Setup::default(), TokenSource::Czxid, 500)
+    lab_with(&Setup::default(), ZookeeperToken::Czxid, 500)
 }
 
 fn connect(timeout: u64) -> Request {
@@ -53,7 +53,7 @@ fn watch(sequence: u64) -> Request {
 
 fn state(run: &Run, server: ProcessId) -> &ZooKeeper {
     match run.member(server).service() {
-        AnyReplica::ZooKeeper(zookeeper) => zookeeper,
+        AnyReplica::Zookeeper(zookeeper) => zookeeper,
         _ => panic!("expected a ZooKeeper server"),
     }
 }
@@ -326,7 +326,7 @@ fn what_a_connection_brings_twice_is_done_once() {
 #[test]
 fn a_server_that_loads_a_snapshot_knows_sessions_and_nodes_and_tells_who_watches() {
     let setup = Setup { snapshot_every: 4, ..Setup::default() };
-    let mut harness = lab_with(&setup, TokenSource::Czxid, 2_000);
+    let mut harness = lab_with(&setup, ZookeeperToken::Czxid, 2_000);
     let mut asks = vec![(0, N1, connect(30_000)), (10, N1, create(FIRST)), (100, N3, watch(0))];
     asks.push((1_000, N1, delete(0)));
     asks.extend((0..60).map(|k| (1_100 + 10 * k, N1, delete(9))));
@@ -382,7 +382,7 @@ fn one_that_leaves_the_line_passes_its_watch_on() {
 
 #[test]
 fn the_sequence_number_can_stand_for_a_token() {
-    let mut harness = lab_with(&Setup::default(), TokenSource::Sequence, 500);
+    let mut harness = lab_with(&Setup::default(), ZookeeperToken::Sequence, 500);
     let first = harness
         .worker(WORKER, &[(0, Command::Acquire), (3_000, Command::Release), (4_000, Command::Acquire)]);
     let run = harness.run(5_000);
@@ -463,9 +463,9 @@ fn world(seed: u64, faults: &Faults, margin: bool) -> RandomWorld {
         if !margin {
             policy.margin = s(0);
         }
-        let token = dice.pick([TokenSource::Czxid, TokenSource::Sequence]);
+        let token = dice.pick([ZookeeperToken::Czxid, ZookeeperToken::Sequence]);
         let service = ZooKeeper::new(worlds::TICK, token, (1, 0));
-        (AnyReplica::ZooKeeper(service), ClientKind::ZooKeeper(Protocol::new(token)))
+        (AnyReplica::Zookeeper(service), ClientKind::ZooKeeper(Protocol::new(token)))
     })
 }
 

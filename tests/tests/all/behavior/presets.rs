@@ -1,11 +1,12 @@
 //! Each preset does on each of its services what the table `behavior` of its file says.
 
 use document::Value;
-use document::model::{Client, LateAck, Lock};
+use document::model::{Client, Lock};
 use document::product::Preset;
 use document::product::Question;
 use document::remedies::has_no_token;
 use kernel::{SimTime, Span};
+use locks::message_queue::LateAck;
 use scenario::Run;
 
 use super::{holders, run};

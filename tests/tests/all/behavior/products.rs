@@ -86,7 +86,7 @@ fn the_answers_name_the_products_own_server() {
                 .iter()
                 .map(ToString::to_string),
         );
-        let stand_in = scenario.lock.product().title;
+        let stand_in = document::product::Product::of_lock(&scenario.lock).title;
         assert_eq!(texts.iter().find(|text| text.contains(stand_in)), None, "{}", preset.name());
     }
 }

@@ -13,7 +13,7 @@ fn assert_known(path: &Path) {
 fn services_and_their_risks_have_known_keys() {
     for case in cases() {
         let scenario = case.document.scenario().unwrap();
-        for setting in scenario.lock.product().settings() {
+        for setting in document::product::Product::of_lock(&scenario.lock).settings() {
             assert_known(&Path::of_setting(setting.key, "A"));
         }
         for risk in scenario.lock_risks() {

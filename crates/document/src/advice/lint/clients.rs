@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{Client, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, written_store};
+use crate::model::{Client, GiveUp, PatroniTimeouts, Step, Worker, nested_steps, written_store};
 use crate::product::SecondAcquire;
 use crate::text::{length, rounded_length};
 use format::base::{LockKey, Owner, Path, WorkerKey};
@@ -135,11 +135,11 @@ impl Linter<'_> {
             if let Some((store, lock)) = late {
                 let path = Path::worker(&worker.name, key);
                 let name = &worker.name;
-                let text = match self.scenario.lock {
-                    Lock::MessageQueue(_) => format!(
+                let text = match self.scenario.lock.queue() {
+                    Some(_) => format!(
                         "{name} acknowledges `{lock}` before it writes to {store}, so a crash in between loses the work. If it must not be lost, acknowledge after the last write."
                     ),
-                    _ => format!(
+                    None => format!(
                         "{name} writes to {store} after it has released `{lock}`. Release the lock after the last write."
                     ),
                 };

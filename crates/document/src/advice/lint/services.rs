@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{Client, ClockKind, Lock, PostgresAdvisory};
+use crate::model::{Client, Connection, Feature};
 use crate::text::{length, rounded_length};
 use format::base::{LockKey, Owner, Path, WorkerKey};
 
@@ -24,44 +24,35 @@ impl Linter<'_> {
             let text = "If a worker crashes, nobody gets its lock until an operator deletes it.".to_owned();
             self.find(Rule::SlowDetection, &Path::lock(LockKey::TTL), text, &[]);
         }
-        match &self.scenario.lock {
-            Lock::Redis(redis) => self.service_clock(redis.clock),
-            Lock::RedisReplicated(redis) => self.service_clock(redis.clock),
-            Lock::Redlock(redlock) => self.service_clock(redlock.clock),
-            Lock::Hazelcast(_) if self.document.at(&Path::lock(LockKey::TTL)).is_none() => {
-                let text = "A session lasts 300 s here, the default of Hazelcast until April 2024. Newer versions have 60 s. Set `ttl` to the value that you use.";
-                self.find(Rule::OlderVersion, &Path::lock(LockKey::TTL), text.to_owned(), &[]);
-            }
-            Lock::PostgresAdvisory(advisory) => self.advisory(advisory),
-            Lock::Handover(handover) => {
-                let (ttl, wait) = (handover.ttl.0, handover.wait.map(|wait| wait.0));
-                if let Some(wait) = wait.filter(|wait| *wait <= ttl) {
-                    let text = format!(
-                        "The next writer starts after {}, but the previous one may continue for {}.",
-                        length(wait),
-                        length(ttl)
-                    );
-                    self.find_with(
-                        Rule::EarlyHandover,
-                        &Path::lock(LockKey::WAIT),
-                        text,
-                        &[RemedyKind::LongerHandover],
-                        Some(ttl.times(2)),
-                    );
-                }
-            }
-            _ => {}
+        let lock = &self.scenario.lock;
+        if lock.has(Feature::OnlyWallClock) && lock.expiry().is_by_wall_clock() {
+            self.service_clock();
+        }
+        if let Some(text) = lock.kind().phrases.old_default_ttl
+            && self.document.at(&Path::lock(LockKey::TTL)).is_none()
+        {
+            self.find(Rule::OlderVersion, &Path::lock(LockKey::TTL), text.to_owned(), &[]);
+        }
+        if let Some(connection) = lock.connection() {
+            self.connection(connection);
+        }
+        if let Some(wait) = lock.timer(LockKey::WAIT).filter(|wait| *wait <= ttl) {
+            let text = format!(
+                "The next writer starts after {}, but the previous one may continue for {}.",
+                length(wait),
+                length(ttl)
+            );
+            let (path, remedies) = (Path::lock(LockKey::WAIT), [RemedyKind::LongerHandover]);
+            self.find_with(Rule::EarlyHandover, &path, text, &remedies, Some(ttl.times(2)));
         }
         self.find_risks(&Path::table(Owner::Lock, ""), self.scenario.lock_risks());
     }
 
     /// Finds leases that end when a wall clock is set. Redis has no other clock, so the finding is of use only if the
     /// store does not stop the previous holder.
-    fn service_clock(&mut self, clock: ClockKind) {
+    fn service_clock(&mut self) {
         let kind = self.scenario.lock.kind().name;
-        if clock == ClockKind::Wall
-            && self.findings.iter().any(|finding| finding.rule == Rule::UncheckedWrites)
-        {
+        if self.findings.iter().any(|finding| finding.rule == Rule::UncheckedWrites) {
             let text = format!(
                 "{kind} measures leases with its wall clock. If the clock is set ahead, all locks are free at once."
             );
@@ -69,7 +60,7 @@ impl Linter<'_> {
         }
     }
 
-    fn advisory(&mut self, lock: &PostgresAdvisory) {
+    fn connection(&mut self, connection: Connection) {
         for worker in &self.scenario.worker {
             let name = &worker.name;
             if !Client::of(self.scenario, worker).renews {
@@ -90,7 +81,7 @@ impl Linter<'_> {
             .map(|worker| (unused_for(Client::of(self.scenario, worker)), worker))
             .rev()
             .max_by_key(|(unused, _)| *unused);
-        if let (Some(idle), Some((unused, worker))) = (lock.effective_idle_timeout(), longest)
+        if let (Some(idle), Some((unused, worker))) = (connection.idle_timeout, longest)
             && unused >= idle
         {
             let text = format!(
@@ -102,7 +93,7 @@ impl Linter<'_> {
             let path = Path::lock(LockKey::IDLE_TIMEOUT);
             self.find(Rule::WorkOutlastsLease, &path, text, &[RemedyKind::LongerIdleTimeout]);
         }
-        let noticed = lock.longest_silence();
+        let noticed = connection.longest_silence();
         if noticed > SLOW {
             let path = &Path::lock(LockKey::KEEPALIVES_IDLE);
             let text = format!("If a worker's host is lost, its lock stays locked for {}.", length(noticed));

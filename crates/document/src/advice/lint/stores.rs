@@ -5,7 +5,7 @@ use kernel::Span;
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
 use crate::model::{
-    Client, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
+    Client, FailureAction, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
 };
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
@@ -47,7 +47,7 @@ impl<'a> Linter<'a> {
                 let heartbeats = self.scenario.sweeper.iter().filter_map(|sweeper| sweeper.heartbeat);
                 let dead_after = heartbeats.map(|heartbeat| heartbeat.dead_after.0).min();
                 let event = match &self.scenario.lock {
-                    Lock::None(_) => {
+                    lock if lock.is_none() => {
                         "Without a lock service, several workers write at the same time.".to_owned()
                     }
                     _ if let Some(dead_after) = dead_after.filter(|after| *after < free_after) => format!(
@@ -98,15 +98,14 @@ impl<'a> Linter<'a> {
                 .iter()
                 .find(|worker| worker.lacks_token())
                 .and_then(|worker| worker.client);
-            let why = match (library, lock) {
-                (Some(library), _) => format!("`{}` gives the work none", library.name()),
-                (None, Lock::None(_)) => "there is no lock service".to_owned(),
-                (None, _) => format!("{} issues none", lock.kind().name),
+            let why = match library {
+                Some(library) => format!("`{}` gives the work none", library.name()),
+                None if lock.is_none() => "there is no lock service".to_owned(),
+                None => format!("{} issues none", lock.kind().name),
             };
             let remedy = match lock {
                 _ if self.can_count() => RemedyKind::Counter,
-                Lock::MessageQueue(_) => RemedyKind::Versions,
-                _ if library.is_some() => RemedyKind::Versions,
+                _ if lock.is_queue() || library.is_some() => RemedyKind::Versions,
                 _ => RemedyKind::Etcd,
             };
             let text = format!("{name} requires tokens and rejects every write, because {why}.");

@@ -1,12 +1,10 @@
 //! Rules about the durations of leases, and the clocks that measure them.
 
+use crate::model::{ClockKind, Expiry, Feature};
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{
-    Client, DynamodbLockClient, Fault, GiveUp, Kubernetes, Lock, Store, StoreKind, Takeover, Timestamps,
-    Worker,
-};
+use crate::model::{Client, Fault, GiveUp, Store, StoreKind, Worker};
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, WorkerKey};
 
@@ -32,27 +30,15 @@ impl Linter<'_> {
             self.slow_clock(worker, ttl);
             self.renewal(worker, ttl);
         }
-        match &scenario.lock {
-            Lock::DynamodbItem(item) => {
-                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, LockKey::CLOCK_MARGIN);
-            }
-            Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => {
-                self.clock_margin(lease.clock_margin.0, false, LockKey::TAKEOVER);
-            }
-            Lock::DynamodbLockClient(client) if client.takeover == Takeover::Timestamp => {
-                self.clock_margin(client.clock_margin.0, false, LockKey::CLOCK_MARGIN);
-            }
-            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
-                self.clock_margin(Span::ZERO, false, LockKey::TIMESTAMPS);
-            }
-            _ => {}
+        if let Expiry::Timestamp { margin, keeps_latest, key } = scenario.lock.expiry() {
+            self.clock_margin(margin, keeps_latest, key);
         }
     }
 
     /// Finds workers that continue without a valid lease. Stores that compare versions do not need it.
     fn loss(&mut self, worker: &Worker) {
         // The libraries of queues cannot stop a handler. Other rules ask for a store that tolerates this.
-        if worker.client.is_some() && matches!(self.scenario.lock, Lock::MessageQueue(_)) {
+        if worker.client.is_some() && self.scenario.lock.is_queue() {
             return;
         }
         let has_versions = |store: &Store| {
@@ -87,9 +73,8 @@ impl Linter<'_> {
                 self.scenario.host.iter().find(|known| known.name == host).map_or(0, |host| host.drift_ppm);
             (1_000_000 + i64::from(drift)).unsigned_abs().max(1)
         };
-        let candidate = match &*self.scenario.lock.for_worker(worker) {
-            Lock::Kubernetes(Kubernetes { takeover: Takeover::Unchanged, .. })
-            | Lock::DynamodbLockClient(DynamodbLockClient { takeover: Takeover::Unchanged, .. }) => {
+        let candidate = match self.scenario.lock.expiry() {
+            Expiry::Observed(ClockKind::Monotonic) => {
                 let others = self.scenario.worker.iter().filter(|other| other.name != *name);
                 others.filter(|other| !other.locks().is_empty()).max_by_key(|other| speed(other))
             }
@@ -117,11 +102,7 @@ impl Linter<'_> {
 
     /// Checks that a second attempt to renew ends before the stop time.
     fn renewal(&mut self, worker: &Worker, ttl: Span) {
-        // These clients renew by other rules.
-        if matches!(
-            self.scenario.lock,
-            Lock::Kubernetes(_) | Lock::Chubby(_) | Lock::Raft(_) | Lock::Handover(_)
-        ) {
+        if self.scenario.lock.has(Feature::OwnRenewalRules) {
             return;
         }
         let name = &worker.name;

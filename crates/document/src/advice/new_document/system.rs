@@ -1,6 +1,7 @@
 //! Creates a document from the description of a user's system. Its program has only the steps of the workload, and the
 //! one without which the store takes no write.
 
+use crate::model::Expiry;
 use std::fmt::Write as _;
 
 use kernel::Span;
@@ -11,7 +12,7 @@ use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Client, Lock, Scenario, StoreKind, Timestamps, Wait};
+use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
 use crate::product::Preset;
 use format::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use format::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
@@ -239,7 +240,7 @@ impl System {
         {
             document.set(&Path::fault("incident", FaultKey::FOR), &Dur(downtime).to_string())?;
         }
-        if matches!(settings.lock, Lock::RedisReplicated(_)) {
+        if settings.lock.replicas().is_some() {
             document.set(&Path::lock(LockKey::DOWN_AFTER), &Dur(times.failover).to_string())?;
         }
         let needs_renewals = self.workload == Workload::Leader
@@ -274,11 +275,8 @@ impl System {
 
     /// Returns the host whose wall clock decides when a lease ends.
     fn deciding_clock(&self, lock: &Lock) -> &'static str {
-        let is_of_workers = match lock {
-            Lock::PostgresRow(row) => row.timestamps == Timestamps::Client,
-            Lock::DynamodbItem(_) | Lock::DynamodbLockClient(_) | Lock::Kubernetes(_) | Lock::None(_) => true,
-            _ => false,
-        };
+        let is_of_workers =
+            lock.is_none() || matches!(lock.expiry(), Expiry::Observed(_) | Expiry::Timestamp { .. });
         if !is_of_workers {
             return "n1";
         }
@@ -359,12 +357,8 @@ impl System {
         if client.ttl == Span::ZERO {
             return SCALE;
         }
-        let delay = match &*client.lock {
-            Lock::MessageQueue(queue) => queue.longest_check_delay(client.ttl),
-            Lock::Kubernetes(lease) => lease.retry.0.times(2),
-            _ => Span::ZERO,
-        };
-        client.free_after + delay + STAGGER
+        let polls = client.lock.timer(LockKey::RETRY).unwrap_or_default().times(2);
+        client.free_after + client.lock.longest_check_delay(client.ttl) + polls + STAGGER
     }
 
     fn times(&self, settings: &Scenario) -> Times {

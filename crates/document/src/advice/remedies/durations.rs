@@ -4,9 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::model::{
-    ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
-};
+use crate::model::{ClaimMethod, Client, Fault, GiveUp, Idempotency, Scenario, Store, Sweeper, Wait};
 use format::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use format::values::duration::Dur;
 
@@ -28,6 +26,14 @@ fn longest(edits: &Edits<'_>) -> Span {
     times.fold(duration.0.scaled(1, 2), Span::max).times(4)
 }
 
+/// Returns the time for which a leader tries to renew and the interval of its attempts, if the lock has them as settings.
+fn renew_deadline(edits: &Edits<'_>) -> Option<(Span, Span)> {
+    let timer = |key| edits.scenario.lock.timer(key);
+    timer(LockKey::RENEW_DEADLINE)
+        .zip(timer(LockKey::RETRY))
+        .filter(|_| edits.can_set(LockKey::RENEW_DEADLINE))
+}
+
 /// Edits the lease and the time for which a client tries to renew it.
 pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (lock, most) = (&edits.scenario.lock, longest(edits));
@@ -35,19 +41,18 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     // A lease that nobody renews must outlast the work, also if this run has no rival for it.
     let work = edits.extremes(&|client| (!client.renews).then(|| client.work_under_lock()));
     let work = work.unwrap_or_default().1;
-    let has_deadline = edits.can_set(LockKey::RENEW_DEADLINE);
+    let deadline = renew_deadline(edits);
     let accepted = edits.extremes(&|client| Some(client.ttl_min())).unwrap_or_default().1;
-    match (kind, lock) {
+    match (kind, deadline) {
         _ if high == Span::ZERO => return None,
         (Kind::LongerLease, _) => {
             let ttl = edits.longer(low.max(work).max(accepted.saturating_sub(Span::from_millis(1))), most)?;
             set_lease(edits, ttl, &|now| now < ttl);
-            if let Lock::Kubernetes(lease) = lock
-                && has_deadline
-                && lease.renew_deadline.is_none()
+            if let Some((deadline, _)) = deadline
+                && lock.follows_lease(LockKey::RENEW_DEADLINE)
             {
                 // Its default would grow with the lease, which client-go's does not.
-                edits.lock(LockKey::RENEW_DEADLINE, &text(lease.effective_renew_deadline()));
+                edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
             }
         }
         (Kind::ShorterLease, _) => {
@@ -60,10 +65,10 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             edits.duration = Some(lock.granted_ttl().0);
             edits.lock(LockKey::TTL, &text(lock.granted_ttl().0));
         }
-        (Kind::LongerDeadline, Lock::Kubernetes(lease)) if has_deadline => {
-            let deadline = edits.longer(lease.effective_renew_deadline(), most)?;
+        (Kind::LongerDeadline, Some((deadline, retry))) => {
+            let deadline = edits.longer(deadline, most)?;
             edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
-            let ttl = (deadline + deadline.scaled(1, 3).max(lease.retry.0)).rounded_up_to(Span::from_secs(5));
+            let ttl = (deadline + deadline.scaled(1, 3).max(retry)).rounded_up_to(Span::from_secs(5));
             set_lease(edits, ttl, &|now| now < ttl);
         }
         (Kind::LongerDeadline, _) => {
@@ -81,8 +86,8 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let ttl = (every + deadline.times(2)).rounded_up_to(SECOND);
             set_lease(edits, ttl, &|now| now < ttl);
         }
-        (Kind::ShorterDeadline, Lock::Kubernetes(lease)) if has_deadline => {
-            let deadline = edits.shorter(lease.effective_renew_deadline(), lease.retry.0)?;
+        (Kind::ShorterDeadline, Some((deadline, retry))) => {
+            let deadline = edits.shorter(deadline, retry)?;
             edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
         }
         _ => return None,
@@ -97,11 +102,10 @@ fn set_lease(edits: &mut Edits<'_>, ttl: Span, applies: &dyn Fn(Span) -> bool) {
         edits.lock(LockKey::TTL, &text(ttl));
     }
     edits.workers(WorkerKey::TTL, &text(ttl), &|client| client.worker.ttl.is_some_and(|own| applies(own.0)));
-    // The servers grant 2 to 20 ticks.
-    if let Lock::Zookeeper(servers) = lock
-        && !(servers.tick.0.times(2)..=servers.tick.0.times(20)).contains(&ttl)
-    {
-        edits.lock(LockKey::TICK, &text(ttl.scaled(1, if ttl < servers.tick.0.times(2) { 2 } else { 20 })));
+    for (key, tick) in lock.timers_for(ttl) {
+        if key == LockKey::TICK && Some(tick) != lock.timer(key) {
+            edits.lock(key, &text(tick));
+        }
     }
 }
 
@@ -110,7 +114,7 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
     let (half, third, fifth) =
         (ttl.scaled(1, 2), rounded_down(ttl.scaled(1, 3)), rounded_down(ttl.scaled(1, 5)));
     // The defaults of a preset follow the lease by themselves, unless they are settings.
-    let (document, has_deadline) = (edits.document, edits.can_set(LockKey::RENEW_DEADLINE));
+    let document = edits.document;
     let states = |client: &Client<'_>, key| document.states(client.scenario, client.worker, key);
     edits.workers(WorkerKey::RENEW_EVERY, &text(third), &|client| {
         let is_fixed = client.renew.every.is_some()
@@ -126,18 +130,14 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
     edits.workers(WorkerKey::MARGIN, &text(fifth), &|client| {
         states(client, "margin") && client.margin > third
     });
-    match &edits.scenario.lock {
-        Lock::Kubernetes(lease) if has_deadline => {
-            let deadline = rounded_down(ttl.scaled(2, 3)).min(lease.effective_renew_deadline());
-            edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
-            if lease.retry.0 > fifth {
-                edits.lock(LockKey::RETRY, &text(fifth));
-            }
+    if let Some((deadline, retry)) = renew_deadline(edits) {
+        edits.lock(LockKey::RENEW_DEADLINE, &text(rounded_down(ttl.scaled(2, 3)).min(deadline)));
+        if retry > fifth {
+            edits.lock(LockKey::RETRY, &text(fifth));
         }
-        Lock::Hazelcast(group) if group.session_heartbeat.0 > half => {
-            edits.lock(LockKey::SESSION_HEARTBEAT, &text(third))
-        }
-        _ => {}
+    }
+    if edits.scenario.lock.timer(LockKey::SESSION_HEARTBEAT).is_some_and(|every| every > half) {
+        edits.lock(LockKey::SESSION_HEARTBEAT, &text(third));
     }
 }
 
@@ -145,8 +145,8 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
 pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (lock, most) = (&edits.scenario.lock, longest(edits));
     let work = edits.extremes(&|client| Some(client.work_under_lock()))?.1;
-    match (kind, lock) {
-        (Kind::RenewLonger, _) => {
+    match kind {
+        Kind::RenewLonger => {
             let now =
                 edits.extremes(&|client| Some(client.renew.max_duration.filter(|_| client.renews)?.0))?.0;
             let new = edits.longer(now.max(work), most)?;
@@ -154,7 +154,7 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 client.renew.max_duration.is_some_and(|now| now.0 < new)
             });
         }
-        (Kind::LimitRenewals, _) if work < most => {
+        Kind::LimitRenewals if work < most => {
             let is_endless = |client: &Client<'_>| {
                 // A limit of the service, such as the 12 h of SQS, leaves room for one of the user's.
                 let is_distant = |limit: Dur| limit.0 > most && !client.can_set("worker.renew.max_duration");
@@ -166,11 +166,11 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let new = edits.longer(least, least.times(2))?;
             edits.workers(WorkerKey::RENEW_MAX_DURATION, &text(new), &is_endless);
         }
-        (Kind::LongerIdleTimeout, Lock::PostgresAdvisory(server)) => {
-            let new = edits.longer(server.effective_idle_timeout()?.max(work), most)?;
+        Kind::LongerIdleTimeout => {
+            let new = edits.longer(lock.timer(LockKey::IDLE_TIMEOUT)?.max(work), most)?;
             edits.lock(LockKey::IDLE_TIMEOUT, &text(new));
         }
-        (Kind::Expiry, _) if lock.never_expires() => {
+        Kind::Expiry if lock.never_expires() => {
             let new = edits.longer(work.scaled(11, 10).max(SECOND), most)?;
             edits.lock(LockKey::TTL, &text(new));
         }
@@ -220,17 +220,17 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     };
     let is_default =
         |of: fn(&Client<'_>) -> bool| scenario.worker.iter().all(|worker| of(&Client::of(scenario, worker)));
-    match (kind, &scenario.lock) {
-        (Kind::RenewSooner, Lock::Kubernetes(_)) if is_default(|client| client.renew.every.is_none()) => {
-            edits.lock(LockKey::RETRY, &text(new))
+    // Some services have the interval of all their clients as a setting.
+    let keys: &[LockKey] = match kind {
+        Kind::RenewSooner if is_default(|client| client.renew.every.is_none()) => {
+            &[LockKey::RETRY, LockKey::SESSION_HEARTBEAT]
         }
-        (Kind::PollSooner, Lock::Kubernetes(_)) if is_default(|client| client.worker.wait.is_none()) => {
-            edits.lock(LockKey::RETRY, &text(new))
-        }
-        (Kind::RenewSooner, Lock::Hazelcast(_)) if is_default(|client| client.renew.every.is_none()) => {
-            edits.lock(LockKey::SESSION_HEARTBEAT, &text(new))
-        }
-        _ => {
+        Kind::PollSooner if is_default(|client| client.worker.wait.is_none()) => &[LockKey::RETRY],
+        _ => &[],
+    };
+    match keys.iter().find(|key| scenario.lock.timer(**key).is_some()) {
+        Some(key) => edits.lock(*key, &text(new)),
+        None => {
             let value =
                 if kind == Kind::PollSooner { format!("{{ poll = \"{}\" }}", text(new)) } else { text(new) };
             edits.workers(key, &value, &|client| {
@@ -244,56 +244,37 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 /// Edits a duration of the lock service.
 pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (lock, most) = (&edits.scenario.lock, longest(edits));
-    let (key, new) = match (kind, lock) {
-        (Kind::Keepalives, Lock::PostgresAdvisory(server)) => {
-            let idle = edits.shorter(server.keepalives_idle.0.min(MINUTE + SECOND), Span::from_secs(3))?;
-            edits.lock(LockKey::KEEPALIVES_IDLE, &text(idle));
-            let interval = rounded_down(idle.scaled(1, 3)).min(server.keepalives_interval.0);
-            (LockKey::KEEPALIVES_INTERVAL, Some(interval))
-        }
-        (Kind::LongerHandover, Lock::Handover(flag)) => {
-            let now = flag.wait.map_or(flag.ttl.0 + Span::from_secs(5), |wait| wait.0);
-            (LockKey::WAIT, edits.longer(now.max(flag.ttl.0), most))
-        }
-        (Kind::ClockMargin, Lock::DynamodbItem(item)) => {
-            (LockKey::CLOCK_MARGIN, edits.longer(item.clock_margin.0, most))
-        }
-        (Kind::ClockMargin, Lock::Kubernetes(lease)) if lease.takeover == Takeover::Timestamp => {
-            (LockKey::CLOCK_MARGIN, edits.longer(lease.clock_margin.0, most))
-        }
-        (Kind::ClockMargin, Lock::DynamodbLockClient(client)) if client.takeover == Takeover::Timestamp => {
-            (LockKey::CLOCK_MARGIN, edits.longer(client.clock_margin.0, most))
-        }
-        (Kind::DriftAllowance, Lock::Redlock(servers)) => {
-            let now = servers.drift.map_or(servers.ttl.0.scaled(1, 50), |drift| drift.0);
-            (LockKey::DRIFT, edits.longer(now, servers.ttl.0.scaled(1, 2)))
-        }
-        (Kind::LongerLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
-            edits.is_toward_default = lock.delay().0 < Span::from_secs(15);
-            (LockKey::LOCK_DELAY, edits.longer(lock.delay().0, MINUTE))
-        }
-        (Kind::ShorterLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
-            (LockKey::LOCK_DELAY, edits.shorter(lock.delay().0, SECOND))
-        }
-        (Kind::LongerGrace, Lock::Chubby(cell)) => (LockKey::GRACE, edits.longer(cell.grace.0, most)),
-        (Kind::LaterFailover | Kind::SoonerFailover, _) => {
-            let (key, now) = match lock {
-                Lock::RedisReplicated(redis) => (LockKey::DOWN_AFTER, redis.down_after.0),
-                Lock::Etcd(etcd) => {
-                    (LockKey::ELECTION_TIMEOUT, etcd.election_timeout.map_or(SECOND, |now| now.0))
-                }
-                Lock::Consul(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
-                Lock::Hazelcast(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
-                Lock::Raft(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
-                Lock::Felix(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
-                _ => return None,
-            };
-            let is_later = kind == Kind::LaterFailover;
-            (key, if is_later { edits.longer(now, now.times(5)) } else { edits.shorter(now, SECOND) })
-        }
+    let ttl = lock.ttl().0;
+    let keys: &[LockKey] = match kind {
+        Kind::Keepalives => &[LockKey::KEEPALIVES_IDLE],
+        Kind::LongerHandover => &[LockKey::WAIT],
+        Kind::ClockMargin if lock.expiry().clock_margin().is_some() => &[LockKey::CLOCK_MARGIN],
+        Kind::DriftAllowance => &[LockKey::DRIFT],
+        Kind::LongerLockDelay | Kind::ShorterLockDelay => &[LockKey::LOCK_DELAY],
+        Kind::LongerGrace => &[LockKey::GRACE],
+        Kind::LaterFailover | Kind::SoonerFailover => &[LockKey::DOWN_AFTER, LockKey::ELECTION_TIMEOUT],
         _ => return None,
     };
-    edits.lock(key, &text(new?));
+    let (key, now) = keys.iter().find_map(|key| Some((*key, lock.timer(*key)?)))?;
+    let new = match kind {
+        Kind::Keepalives => edits.shorter(now.min(MINUTE + SECOND), Span::from_secs(3)),
+        Kind::LongerHandover => edits.longer(now.max(ttl), most),
+        Kind::DriftAllowance => {
+            edits.longer(if lock.follows_lease(key) { ttl.scaled(1, 50) } else { now }, ttl.scaled(1, 2))
+        }
+        Kind::LongerLockDelay => {
+            edits.is_toward_default = now < Span::from_secs(15);
+            edits.longer(now, MINUTE)
+        }
+        Kind::LaterFailover => edits.longer(now, now.times(5)),
+        Kind::ShorterLockDelay | Kind::SoonerFailover => edits.shorter(now, SECOND),
+        _ => edits.longer(now, most),
+    }?;
+    edits.lock(key, &text(new));
+    if let Some(interval) = lock.timer(LockKey::KEEPALIVES_INTERVAL) {
+        edits.lock(LockKey::KEEPALIVES_INTERVAL, &text(rounded_down(new.scaled(1, 3)).min(interval)));
+    }
+
     Some(())
 }
 

@@ -35,7 +35,7 @@ pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-use crate::model::{Lock, Scenario, Worker};
+use crate::model::{Scenario, Worker};
 use crate::product::SettingText;
 use crate::text::{join_words, length, rounded_length};
 pub use format::advice::{Aim, RemedyKind, Role, Sort};
@@ -115,11 +115,11 @@ impl Document {
         let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
         let duration = if is_in_minutes { rounded_length(duration) } else { length(duration) };
         let changes_tick = changes.iter().any(|change| change.target().is(LockKey::TICK));
-        let (phrase, action) = match (kind, &scenario.lock) {
-            (RemedyKind::Renew, Lock::PostgresAdvisory(_)) => {
+        let (phrase, action) = match (kind, scenario.lock.connection()) {
+            (RemedyKind::Renew, Some(_)) => {
                 ("checks of the connection while the work lasts", "check the connection while the work lasts")
             }
-            (RemedyKind::RenewSooner, Lock::PostgresAdvisory(_)) => {
+            (RemedyKind::RenewSooner, Some(_)) => {
                 ("a check of the connection every {duration}", "check the connection every {duration}")
             }
             (RemedyKind::HoldLonger, _) if changes[0].target().is(WorkerKey::HOLD_AT_LEAST) => {

@@ -4,7 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
+use crate::model::{Client, Scenario, StoreKind, Wait};
 use format::base::WorkerKey;
 use format::syntax::value::Value;
 
@@ -28,7 +28,7 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         hold = edits.longer(Span::ZERO, most)?;
     }
     // A `release` step would acknowledge a message whose work is not done.
-    if kind == Kind::ReleaseAfterWork && matches!(scenario.lock, Lock::MessageQueue(_)) {
+    if kind == Kind::ReleaseAfterWork && scenario.lock.is_queue() {
         return None;
     }
     for key in [WorkerKey::PROGRAM, WorkerKey::SHUTDOWN] {

@@ -1,12 +1,12 @@
 //! Edits of the remedies that switch a setting.
 
 use kernel::Span;
+use locks::Replicas;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::model::{
-    Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
-    Wait, Worker,
+    Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreKind, TimeoutAction, Wait, Worker,
 };
 use format::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use format::syntax::value::Value;
@@ -54,33 +54,42 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 /// Lets a grant wait for all replicas, or for a quorum.
 pub(super) fn all_replicas(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let scenario = edits.scenario;
-    if let Lock::RedisReplicated(redis) = &scenario.lock
+    if let Some(replicas) = scenario.lock.replicas()
         && scenario.lock_risks().iter().any(|risk| risk.safe_value(kind).is_some())
     {
-        outlast_lag(edits, redis);
+        outlast_lag(edits, replicas);
     }
     risks(kind, edits)
 }
 
 pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let lock = &edits.scenario.lock;
-    let (key, value, applies): (_, &str, _) = match (kind, lock) {
-        (Kind::WaitForReplica, Lock::RedisReplicated(redis)) if redis.wait != 1 => {
-            outlast_lag(edits, redis);
+    let (key, value, applies): (_, &str, _) = match kind {
+        Kind::WaitForReplica
+            if let Some(replicas) = lock.replicas()
+                && replicas.wait != 1 =>
+        {
+            outlast_lag(edits, replicas);
             (LockKey::WAIT, "1", true)
         }
-        (Kind::Checkpoints, Lock::Etcd(etcd)) => {
+        Kind::Checkpoints if lock.offers(kind) => {
             let every =
-                rounded_down(etcd.ttl.0.scaled(1, 10)).clamp(Span::from_secs(1), Span::from_secs(300));
-            (LockKey::CHECKPOINT, &format!("{{ every = \"{}\" }}", text(every)), etcd.checkpoint.is_none())
+                rounded_down(lock.ttl().0.scaled(1, 10)).clamp(Span::from_secs(1), Span::from_secs(300));
+            (
+                LockKey::CHECKPOINT,
+                &format!("{{ every = \"{}\" }}", text(every)),
+                !lock.is_on(LockKey::CHECKPOINT),
+            )
         }
-        (Kind::Counter, Lock::Redis(_) | Lock::RedisReplicated(_)) => (
+        Kind::Counter if lock.offers(kind) => (
             LockKey::TOKEN,
             "counter",
             has_no_token(edits.scenario) && !edits.scenario.worker.iter().any(|worker| worker.lacks_token()),
         ),
-        (Kind::Etcd, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Lab(_)) => return etcd(edits),
-        (Kind::ConnectionLock, Lock::PostgresRow(_)) => {
+        Kind::Etcd if lock.offers(kind) || has_no_token(edits.scenario) && !lock.is_queue() => {
+            return etcd(edits);
+        }
+        Kind::ConnectionLock if lock.offers(kind) => {
             // A product that names this remedy has a replacement for its own lock.
             let scenario = edits.scenario;
             let is_replaced = |worker: &&Worker| {
@@ -91,18 +100,17 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             }
             (LockKey::KIND, "postgres-advisory", true)
         }
-        (Kind::Etcd, Lock::MessageQueue(_)) => return None,
-        (Kind::Etcd, _) if has_no_token(edits.scenario) => return etcd(edits),
+
         _ => return None,
     };
     applies.then(|| edits.lock(key, value))
 }
 
 /// Lets `WAIT` last until a replica that lags has answered, and the request around it until `WAIT` has ended.
-fn outlast_lag(edits: &mut Edits<'_>, redis: &RedisReplicated) {
+fn outlast_lag(edits: &mut Edits<'_>, replicas: Replicas) {
     const ROOM: Span = Span::from_millis(500);
-    let wait_timeout = redis.wait_timeout.0.max(redis.lag.0 + ROOM);
-    if wait_timeout > redis.wait_timeout.0 {
+    let wait_timeout = replicas.wait_timeout.max(replicas.lag + ROOM);
+    if wait_timeout > replicas.wait_timeout {
         edits.lock(LockKey::WAIT_TIMEOUT, &text(wait_timeout));
     }
     edits.workers(WorkerKey::RENEW_TIMEOUT, &text(wait_timeout + ROOM), &|client| {
@@ -126,11 +134,10 @@ fn etcd(edits: &mut Edits<'_>) -> Option<()> {
 }
 
 /// Replaces a primary and its replicas by independent servers. A failover becomes the crash of the first one.
-pub(super) fn redlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
+pub(super) fn redlock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     const SERVERS: usize = 5;
     let scenario = edits.scenario;
-    let Lock::RedisReplicated(redis) = &scenario.lock else { return None };
-    let mut nodes = redis.nodes.clone();
+    let mut nodes = scenario.lock.offers(kind).then(|| scenario.lock.nodes().to_vec())?;
     for name in (1..).map(|nth| format!("n{nth}")) {
         if nodes.len() >= SERVERS {
             break;
@@ -141,10 +148,13 @@ pub(super) fn redlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
     }
     let nodes = Value::Array(nodes.into_iter().map(Value::String).collect());
     let lock = Path::table(Owner::Lock, "");
-    edits.set(&lock, &format!("{{ kind = \"redlock\", nodes = {nodes}, ttl = \"{}\" }}", redis.ttl));
+    edits.set(
+        &lock,
+        &format!("{{ kind = \"redlock\", nodes = {nodes}, ttl = \"{}\" }}", scenario.lock.stated_ttl()),
+    );
     for failover in scenario.fault.iter().filter(|fault| matches!(fault, Fault::Failover(_))) {
         edits.set(&Path::fault(failover.id(), FaultKey::KIND), "crash");
-        edits.set(&Path::fault(failover.id(), FaultKey::ON), redis.nodes.first()?);
+        edits.set(&Path::fault(failover.id(), FaultKey::ON), scenario.lock.nodes().first()?);
     }
     Some(())
 }
@@ -172,8 +182,7 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::ReleaseOnExit => {
             let keeps = |client: &Client<'_>| client.worker.release_on_terminate == Some(false);
             edits.workers(WorkerKey::RELEASE_ON_TERMINATE, "true", &keeps);
-            // client-go has one setting for both.
-            if matches!(scenario.lock, Lock::Kubernetes(_)) {
+            if scenario.lock.has(Feature::OneReleaseSetting) {
                 edits.workers(WorkerKey::RENEW_RELEASE_ON_GIVE_UP, "true", &keeps);
             }
         }
@@ -215,7 +224,7 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 /// library has a setting for it.
 fn gives_up_early(client: &Client<'_>) -> bool {
     let GiveUp::After(after) = client.give_up else { return false };
-    let is_own_code = client.preset().is_none() && !matches!(client.scenario.lock, Lock::Kubernetes(_));
+    let is_own_code = client.preset().is_none() && !client.lock.has_key(LockKey::RENEW_DEADLINE);
     is_own_code && client.renews && after.0.times(2) <= client.expires_after
 }
 

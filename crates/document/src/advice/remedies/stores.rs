@@ -2,7 +2,7 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, Worker, visit};
+use crate::model::{PutCondition, Scenario, Step, Store, StoreKind, Worker, visit};
 use format::base::limits::DURATION_MAX;
 use format::base::{Owner, Path, StoreKey, WorkerKey};
 use format::syntax::value::Value;
@@ -26,7 +26,7 @@ impl Product {
 
 /// Returns true if a store can compare tokens, and some lock that suits the workers can issue them.
 pub(in crate::advice) fn can_have_fence(scenario: &Scenario, store: &Store) -> bool {
-    Product::of(&store.name).is_none() && !matches!(scenario.lock, Lock::MessageQueue(_))
+    Product::of(&store.name).is_none() && !scenario.lock.is_queue()
 }
 
 pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
@@ -76,17 +76,16 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 
 /// Returns true if a worker updates one of these stores without a lock. A conflict is then usual, and must not end its update.
 fn needs_retry(scenario: &Scenario, worker: &Worker, stores: &[&str]) -> bool {
-    let has_no_lock = matches!(scenario.lock, Lock::None(_)) || worker.locks().is_empty();
+    let has_no_lock = scenario.lock.is_none() || worker.locks().is_empty();
     has_no_lock && stores.iter().any(|store| scenario.is_update(worker, store))
 }
 
 /// Returns the remedy by which the lock's own database would check each write. A library keeps its lease row to itself.
 fn database_check(scenario: &Scenario) -> Option<Kind> {
-    match scenario.lock {
-        Lock::PostgresRow(_) if !scenario.has_preset() => Some(Kind::CheckLeaseRow),
-        Lock::PostgresAdvisory(_) => Some(Kind::WriteOnLockConnection),
-        _ => None,
-    }
+    [Kind::CheckLeaseRow, Kind::WriteOnLockConnection]
+        .into_iter()
+        .find(|kind| scenario.lock.offers(*kind))
+        .filter(|kind| *kind != Kind::CheckLeaseRow || !scenario.has_preset())
 }
 
 /// Returns true for a table in which each write adds an item. A unique key would drop a write that replaces a value.

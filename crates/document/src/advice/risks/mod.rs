@@ -13,7 +13,7 @@ pub use format::advice::{Risk, Sign};
 impl Scenario {
     /// Returns the risky settings of the lock service.
     pub fn lock_risks(&self) -> Vec<Risk<Lock>> {
-        lock::risks(self)
+        self.lock.risks(lock::usage(self))
     }
 
     /// Returns the risky settings of one of the workers.

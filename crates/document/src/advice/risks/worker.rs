@@ -1,12 +1,13 @@
 //! Risky settings of workers and their clients.
 
+use crate::model::Feature;
 use kernel::Span;
 
 use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
-    Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, Lock, LostClaim, Renew,
+    Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, LostClaim, Renew,
     Scenario, Worker,
 };
 use crate::text::{length, rounded_length};
@@ -29,7 +30,7 @@ fn renew(worker: &mut Worker) -> &mut Renew {
 
 pub(super) fn risks(scenario: &Scenario, worker: &Worker) -> Risks {
     let (client, mut all) = (Client::of(scenario, worker), Vec::new());
-    if !matches!(scenario.lock, Lock::None(_)) {
+    if !scenario.lock.is_none() {
         renewals(&client, &mut all);
         giving_up(&client, &mut all);
         stopping(&client, &mut all);
@@ -218,9 +219,11 @@ fn stopping(client: &Client<'_>, all: &mut Risks) {
 fn requests(client: &Client<'_>, all: &mut Risks) {
     let (worker, name) = (client.worker, &client.worker.name);
     if let Some(then) = worker.on_lost_claim.filter(|then| *then != LostClaim::Release) {
-        let time = match (then, &*client.lock) {
-            (LostClaim::Retry, Lock::Zookeeper(_)) => Some("as long as its session lives".to_owned()),
-            (LostClaim::Leave, Lock::PostgresAdvisory(_)) => {
+        let time = match then {
+            LostClaim::Retry if client.lock.has(Feature::NamedNodes) => {
+                Some("as long as its session lives".to_owned())
+            }
+            LostClaim::Leave if client.lock.connection().is_some() => {
                 Some("as long as the connection is open".to_owned())
             }
             _ => (client.ttl > Span::ZERO).then(|| format!("for {}", rounded_length(client.free_after))),
@@ -237,21 +240,21 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
         }
     }
     // Names of nodes repeat only after the parent was deleted.
-    let is_zookeeper = matches!(*client.lock, Lock::Zookeeper(_));
-    let has_plain_name = is_zookeeper && client.preset().is_none();
+    let has_nodes = client.lock.has(Feature::NamedNodes);
+    let has_plain_name = has_nodes && client.preset().is_none();
     if worker.release_checks_owner.map_or(has_plain_name, |checks| !checks) {
         let risk =
             add(all, WorkerKey::RELEASE_CHECKS_OWNER, |worker| worker.release_checks_owner = Some(true))
                 .remedy(Remedy::AtomicRelease, "true")
                 .cause(
                     Sign::Deleted,
-                    if is_zookeeper {
+                    if has_nodes {
                         "gives its node a name that can repeat"
                     } else {
                         "releases the lock without checking its owner"
                     },
                 );
-        if client.ttl > Span::ZERO && !is_zookeeper {
+        if client.ttl > Span::ZERO && !has_nodes {
             let text =
                 format!("If the lease of {name} has expired, its release frees the lock of the next holder.");
             risk.warning(Rule::UncheckedRelease, &text);

@@ -7,7 +7,7 @@ use kernel::ProcessId;
 
 use crate::comparison::Contrast;
 use crate::course::{Decision, Entry, HoldEnd, What};
-use crate::words::phrases::{effect_words, instant, is_queue, is_same_instant, leader_role, lock_name};
+use crate::words::phrases::{effect_words, instant, is_same_instant, leader_role, lock_name};
 use crate::words::sentence::Phrase;
 
 /// Words for the events of a run, and of the run that it is compared with.
@@ -71,7 +71,7 @@ impl<'a> Contrasts<'a> {
 
     /// States an event without its time.
     pub(super) fn event(self, Entry { at, process, what }: Entry) -> Phrase {
-        let (name, is_queue) = (self.run.name(process), is_queue(self.run.scenario));
+        let (name, is_queue) = (self.run.name(process), self.run.scenario.lock.is_queue());
         let owner = possessive(name);
         match what {
             What::Led { restarted: None } => {

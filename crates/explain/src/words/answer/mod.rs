@@ -133,10 +133,7 @@ fn circumstance_phrase(run: &Assessor<'_>, circumstance: Circumstance) -> Phrase
         Circumstance::NoTarget => Phrase::words("it finds no target"),
         Circumstance::Monotonic(process) => {
             let is_server = topology.members[process.index()].group == Group::LockService;
-            if is_server
-                && matches!(run.scenario.lock, document::model::Lock::MessageQueue(_))
-                && run.scenario.has_preset()
-            {
+            if is_server && run.scenario.lock.is_queue() && run.scenario.has_preset() {
                 return Phrase::words(
                     "the simulated queue has no wall clock, although the real one may use it",
                 );

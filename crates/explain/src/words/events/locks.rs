@@ -1,13 +1,15 @@
 //! Events about grants, renewals, new leaders, the ends of leases and the holders' beliefs.
 
-use document::model::{Anchor, Client, EventKind, Kind, Lock, Worker};
+use document::LockKey;
+use document::model::{Anchor, Client, EventKind, Kind, Worker};
 use document::text::{possessive, token};
 use judge::facts::{Belief, Deadline, DeadlineBy, Ending, IncidentKind, LeaderTerm, Lease, Loss, Stop};
 use judge::verdict::regressions;
 use kernel::{Map, ProcessId, SimTime, Span};
+use locks::Phrases;
 
 use super::{EventWriter, Tone};
-use crate::words::phrases::{deleter, instant, is_queue, length, loss_in_words, reading, restart_extra};
+use crate::words::phrases::{deleter, instant, length, loss_in_words, reading, restart_extra};
 
 /// Delay from which on an event names both the time of a grant and the time at which the worker
 /// learned of it, or both a deadline and the time at which the service acted on it.
@@ -54,7 +56,7 @@ impl EventWriter<'_> {
             let (worker, lock) = (self.name(lease.worker), self.lock_name(&lease.lock));
             let token = token(lease.token);
             let learned = lease.beliefs.first().map_or(lease.granted, |&first| facts.beliefs[first].from);
-            let mut text = if is_taken_up && is_queue(self.scenario) {
+            let mut text = if is_taken_up && self.scenario.lock.is_queue() {
                 format!("{worker} receives {lock} (delivery {})", self.delivery(lease))
             } else if learned.since(lease.granted) >= NOTICEABLE {
                 format!("{worker} acquires {lock} ({token}, granted at {})", instant(lease.granted))
@@ -151,7 +153,7 @@ impl EventWriter<'_> {
                 "{name} has finished, and keeps {} for its minimum time: until {until}",
                 self.lock_name(&lease.lock)
             )
-        } else if is_queue(self.scenario) && deadline.until == deadline.set {
+        } else if self.scenario.lock.is_queue() && deadline.until == deadline.set {
             format!("{name} has reached its limit for renewals, and ends its lease; its work goes on")
         } else if is_over {
             format!("{server} grants a renewal that {name} had sent earlier: lease until {until}")
@@ -163,12 +165,7 @@ impl EventWriter<'_> {
     pub(super) fn takeovers(&mut self) {
         let facts = self.facts;
         let mut restarts = self.restarts();
-        let (role, revision_name) = match self.scenario.lock {
-            Lock::RedisReplicated(_) => ("primary", "epoch"),
-            Lock::Chubby(_) => ("master", "epoch"),
-            Lock::Zookeeper(_) => ("leader", "epoch"),
-            _ => ("leader", "term"),
-        };
+        let Phrases { leader: role, term: revision_name, .. } = self.scenario.lock.kind().phrases;
         for (place, &LeaderTerm { process, term, from, record, .. }) in facts.leader_terms.iter().enumerate()
         {
             if from > SimTime::ZERO {
@@ -239,16 +236,16 @@ impl EventWriter<'_> {
                     Tone::Plain,
                     format!("{} minimum time is over: {lock} is free", possessive(worker)),
                 ),
-                Ending::Expired if is_queue(self.scenario) => {
+                Ending::Expired if self.scenario.lock.is_queue() => {
                     (EventKind::Expired, Tone::Fault, self.timeout_text(lease))
                 }
-                Ending::Released if is_queue(self.scenario) => {
+                Ending::Released if self.scenario.lock.is_queue() => {
                     let verb = if facts.is_given_back(lease) { "returns" } else { "acknowledges" };
                     (EventKind::Released, Tone::Plain, format!("{worker} {verb} {lock}"))
                 }
                 // An expired DynamoDB item still belongs to its holder until another worker takes
                 // over or the TTL deletes the item.
-                Ending::Expired if matches!(self.scenario.lock, Lock::DynamodbItem(_)) => {
+                Ending::Expired if self.scenario.lock.has_key(LockKey::DELETED_AFTER) => {
                     let text = format!(
                         "DynamoDB's TTL deletes {} item: epochs start at 1 again",
                         possessive(worker)

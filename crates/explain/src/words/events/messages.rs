@@ -1,6 +1,6 @@
 //! Events of a queue about its messages: deliveries, expiries, checks and late acknowledgements.
 
-use document::model::{EventKind, Lock};
+use document::model::EventKind;
 use document::text::possessive;
 use judge::facts::{Lease, MessageStep};
 use locks::message_queue::MessageChange;
@@ -16,7 +16,7 @@ impl EventWriter<'_> {
     }
 
     pub(super) fn timeout_text(&self, lease: &Lease) -> String {
-        let fate = match &self.scenario.lock {
+        let fate = match self.scenario.lock.queue() {
             _ if self
                 .facts
                 .acknowledged_late(&lease.lock)
@@ -24,9 +24,7 @@ impl EventWriter<'_> {
             {
                 "is already acknowledged"
             }
-            Lock::MessageQueue(queue) if queue.check_interval().is_some() => {
-                "stays out of the queue until a check finds it"
-            }
+            Some(queue) if queue.check_every.is_some() => "stays out of the queue until a check finds it",
             _ => "is back in the queue",
         };
         format!(

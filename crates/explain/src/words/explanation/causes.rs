@@ -1,6 +1,6 @@
 //! Describes faults, wrong clocks and settings.
 
-use document::model::{Client, Lock, longest_hold};
+use document::model::{Client, longest_hold};
 use document::text::{drift, rounded_length};
 use judge::facts::{Block, FaultTarget, Loss};
 use judge::verdict::LostBy;
@@ -137,7 +137,7 @@ impl Narrator<'_> {
 
 /// Says that a worker does not renew, with the library's name for the lease, and the work that outlasts it.
 fn unrenewed(client: &Client<'_>) -> String {
-    let is_queue = matches!(*client.lock, Lock::MessageQueue(_));
+    let is_queue = client.lock.is_queue();
     let verb = if is_queue { "extend the message's timeout" } else { "renew its lease" };
     let text = format!("does not {verb} of {}", rounded_length(client.ttl));
     let job = client.worker.program.as_deref().map_or(Span::ZERO, longest_hold);

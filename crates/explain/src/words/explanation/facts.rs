@@ -14,7 +14,7 @@ use crate::explainer::Explainer;
 use crate::leaders::NewLeader;
 use crate::steps::{Event, Fact, Gap, TokenFate};
 use crate::words::phrases::{
-    deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural, restart_extra,
+    deleter, fault_target, instant, key_noun, leader_role, lock_name, plural, restart_extra,
 };
 use crate::words::reasons::{postpone_reason, stop_reason};
 use crate::words::sentence::Phrase;
@@ -121,8 +121,11 @@ impl Narrator<'_> {
                 by(format!("released the lock at {at}{}", early.unwrap_or_default()))
             }
             Event::ReleaseFailed { was_down } => {
-                let release =
-                    if is_queue(scenario) && !self.has_given_back() { "acknowledgement" } else { "release" };
+                let release = if scenario.lock.is_queue() && !self.has_given_back() {
+                    "acknowledgement"
+                } else {
+                    "release"
+                };
                 let why = if was_down {
                     format!(" while {} was down", service_name(scenario))
                 } else {
@@ -332,7 +335,7 @@ impl Narrator<'_> {
     /// Returns the words for a grant after the name of its worker.
     fn acquired(self, lease: &Lease, when: &str) -> String {
         let lock = lock_name(self.run.scenario, &lease.lock);
-        if is_queue(self.run.scenario) {
+        if self.run.scenario.lock.is_queue() {
             format!("received {lock} {when}")
         } else if lease.is_known_to_holder() {
             format!("acquired {lock} {when}{}", self.late_news(lease))
@@ -411,7 +414,7 @@ impl Narrator<'_> {
 
     /// Says how the lease of a worker ended, without the time.
     pub(super) fn ending(self, worker: ProcessId, ending: Ending) -> Phrase {
-        let (name, is_queue) = (self.run.name(worker), is_queue(self.run.scenario));
+        let (name, is_queue) = (self.run.name(worker), self.run.scenario.lock.is_queue());
         let owner = possessive(name);
         match ending {
             Ending::Expired if is_queue => Phrase::of(name, "delivery timed out"),

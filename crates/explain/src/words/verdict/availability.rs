@@ -1,6 +1,6 @@
 //! Says whether the work went on.
 
-use document::model::{Availability, Data, Lock, MessageQueue};
+use document::model::{Availability, Data};
 use document::text::{capitalised, count, rounded_length, singular};
 use judge::assessment::{Assessment, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
 use judge::facts::{Block, Ending, IncidentKind, Loss, StopCause};
@@ -11,7 +11,7 @@ use super::VerdictWords;
 use super::assumed_text;
 use crate::clock_use::renews;
 use crate::wait::Wait;
-use crate::words::phrases::{effect_words, instant, is_queue, lock_name, lost_by_in_words, plural};
+use crate::words::phrases::{effect_words, instant, lock_name, lost_by_in_words, plural};
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
 
@@ -78,7 +78,7 @@ impl<'a> VerdictWords<'_, 'a> {
     /// Returns the first part of a sentence about work without progress, and its continuation.
     pub(super) fn no_progress(&self) -> (String, String) {
         let Activity { facts, topology, .. } = &self.activity;
-        if let Lock::MessageQueue(MessageQueue { max_deliveries: Some(most), .. }) = self.scenario.lock
+        if let Some(most) = self.scenario.lock.queue().and_then(|queue| queue.max_deliveries)
             && self.is_dead_lettered()
         {
             let deliveries = plural(most.into(), "delivery", "deliveries");
@@ -103,12 +103,10 @@ impl<'a> VerdictWords<'_, 'a> {
             let attempts = count(attempts);
             let deliveries = facts.leases.iter().filter(|lease| *lease.lock == *lock).count() as u64;
             let delivered = || format!("The message was delivered {} times", count(deliveries));
-            return match self.scenario.lock {
-                Lock::MessageQueue(_) if has_items => {
-                    (delivered(), ", and no acknowledgement came in time".to_owned())
-                }
-                Lock::MessageQueue(_) => (delivered(), format!(", and {result}")),
-                _ => (
+            return match self.scenario.lock.queue() {
+                Some(_) if has_items => (delivered(), ", and no acknowledgement came in time".to_owned()),
+                Some(_) => (delivered(), format!(", and {result}")),
+                None => (
                     format!("The lock was granted and lost {attempts} times in a row"),
                     format!(", and {result}"),
                 ),
@@ -185,7 +183,7 @@ impl<'a> VerdictWords<'_, 'a> {
             let news = facts.incidents.iter().find(|news| {
                 matches!(&news.what, IncidentKind::Stopped { why } | IncidentKind::Restarts { why } | IncidentKind::ShutsDown { why } if *why == StopCause::LOST)
             })?;
-            let noun = if is_queue(self.scenario) { "message" } else { "lock" };
+            let noun = if self.scenario.lock.is_queue() { "message" } else { "lock" };
             Some(Phrase::by(
                 self.name(news.process),
                 format!("learned at {} that it had lost the {noun}", instant(news.at)),

@@ -1,8 +1,7 @@
 //! Takes the lengths of faults from the durations that a scenario states.
 
-use document::Dur;
 use document::limits::HORIZON_MAX;
-use document::model::{Client, Lock, Scenario, Takeover, Timestamps, Wait, Worker};
+use document::model::{Client, Lock, Scenario, Wait, Worker};
 use kernel::Span;
 
 /// Time for which a process is down in a quick restart. One that outlasts the lease would hide a lost lock.
@@ -38,10 +37,9 @@ impl Lengths {
         if lease == Span::ZERO || lease >= HORIZON_MAX {
             lease = duration.scaled(1, 4);
             takeover = lease;
-        } else if let Lock::MessageQueue(queue) = &scenario.lock {
-            takeover += queue.longest_check_delay(takeover);
         } else {
-            takeover += clock_margin(&scenario.lock).unwrap_or_default();
+            takeover += scenario.lock.longest_check_delay(takeover)
+                + scenario.lock.expiry().clock_margin().unwrap_or_default();
         }
         let wait_of = |client: Client<'_>| {
             let poll = if let Wait::Poll(every) = client.wait { every.0 } else { Span::ZERO };
@@ -95,31 +93,8 @@ pub(crate) fn succession(lock: &Lock) -> Span {
     if lock.nodes().len() < 2 {
         return Span::ZERO;
     }
-    let election_timeout = match lock {
-        Lock::RedisReplicated(redis) => return redis.down_after.0 + PROMOTION,
-        Lock::Etcd(servers) => servers.election_timeout.unwrap_or(Dur::secs(1)),
-        Lock::Zookeeper(servers) => servers.election_timeout,
-        Lock::Consul(servers) => servers.election_timeout,
-        Lock::Hazelcast(servers) => servers.election_timeout,
-        Lock::Chubby(servers) => servers.election_timeout,
-        Lock::Raft(servers) => servers.election_timeout,
-        Lock::Felix(servers) => servers.election_timeout,
-        _ => return Span::ZERO,
-    };
-    election_timeout.0.times(TIMEOUTS)
-}
-
-/// Returns the time for which a worker waits past the expiry time of a lease; `None` if workers compare no timestamps.
-pub(crate) fn clock_margin(lock: &Lock) -> Option<Span> {
-    match lock {
-        Lock::DynamodbItem(item) => Some(item.clock_margin.0),
-        Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => Some(lease.clock_margin.0),
-        Lock::DynamodbLockClient(table) if table.takeover == Takeover::Timestamp => {
-            Some(table.clock_margin.0)
-        }
-        Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => Some(Span::ZERO),
-        _ => None,
-    }
+    let election = || lock.log().map_or(Span::ZERO, |log| log.election_timeout.0.times(TIMEOUTS));
+    lock.replicas().map_or_else(election, |replicas| replicas.down_after + PROMOTION)
 }
 
 /// Returns the error of a worker's wall clock at the start, in microseconds.
@@ -153,14 +128,14 @@ fn stated(scenario: &Scenario) -> Vec<Stated<'_>> {
         let keys = store.idempotency.as_ref().filter(|keys| !keys.never_expires());
         all.extend(keys.map(|keys| Stated { of: Lifetime::Keys(&store.name), length: keys.retention.0 }));
     }
-    if matches!(scenario.lock, Lock::PostgresAdvisory(_)) {
+    if scenario.lock.connection().is_some() {
         all.push(Stated { of: Lifetime::Connection, length: scenario.longest_silence() });
     }
     let period = scenario.worker.iter().filter_map(|worker| worker.every).max();
     all.extend(period.map(|every| Stated { of: Lifetime::Period, length: every.0 }));
     let offsets = || scenario.worker.iter().map(|worker| wall_offset(scenario, worker));
     let spread = offsets().max().unwrap_or(0).abs_diff(offsets().min().unwrap_or(0));
-    if spread > 0 && clock_margin(&scenario.lock).is_some() {
+    if spread > 0 && scenario.lock.expiry().clock_margin().is_some() {
         all.push(Stated { of: Lifetime::ClockOffset, length: Span::from_micros(spread) });
     }
     all

@@ -15,9 +15,7 @@ use kernel::{ProcessId, Span};
 use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
 
-pub(crate) use self::lengths::{
-    Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, succession, untried,
-};
+pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, succession, untried};
 pub(crate) use self::order::Inputs;
 pub(crate) use self::own_fault::{OwnFault, outlasting, own_entries};
 pub(crate) use self::splits::leader;

@@ -1,6 +1,6 @@
 //! The faults to try, in order.
 
-use document::model::{Client, Lock, Reads};
+use document::model::{Client, Reads};
 use document::{Document, Problem};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
 use scenario::why::{ClockOwner, DecidingClock, deciding_clock, deciding_process, stops_by_wall};
@@ -241,7 +241,7 @@ fn acts_as_holder(run: &Run, clock: &DecidingClock, process: ProcessId) -> bool 
 /// clock then lets the old leader outlast an election.
 fn times_leader_lease(run: &Run, process: ProcessId) -> bool {
     let host = run.topology.host_of(process);
-    matches!(&run.scenario.lock, Lock::Raft(servers) if servers.reads == Reads::Lease)
+    run.scenario.lock.confirmation() == Some(Reads::Lease)
         && run.topology.group(Group::LockService).any(|server| server.host == host)
 }
 

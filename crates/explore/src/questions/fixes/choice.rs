@@ -1,6 +1,5 @@
 //! Chooses the remedies to try.
 
-use document::model::Lock;
 use document::remedies::{Aim, RemedyKind as Kind, Role, Sort};
 
 use super::Failure;
@@ -70,7 +69,7 @@ pub(super) fn singles(index: usize, goal: &Goal, protections: &[Vec<Kind>]) -> V
         sets.extend(protections.iter().filter(|check| can_repair(check[0], goal)).cloned());
     }
     // Every queue can deliver twice. So a consumer that gets more time, or acknowledges later, also needs a protection.
-    if matches!(scenario.lock, Lock::MessageQueue(_)) {
+    if scenario.lock.is_queue() {
         let corrections: &[Kind] = match goal.run.failure {
             Failure::Damage => &[Kind::Renew, Kind::RenewLonger, Kind::LongerLease],
             Failure::NoProgress => &[Kind::ReleaseLast],

@@ -2,8 +2,8 @@
 
 use document::Dur;
 use document::model::{
-    Acquire, After, At, Crash, FailureMode, Fault, Lock, PowerOff, Release, Scenario, Step as ProgramStep,
-    Wait, Work, Worker,
+    Acquire, After, At, Crash, FailureMode, Fault, PowerOff, Release, Scenario, Step as ProgramStep, Wait,
+    Work, Worker,
 };
 use kernel::Span;
 use scenario::facts::Belief;
@@ -76,11 +76,11 @@ fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
     let holders = || scenario.worker.iter().filter(|worker| holds(worker));
     let first = holders().min_by_key(|worker| worker.start.unwrap_or_default())?.clone();
     // With Raft, a further worker would need a node of its own.
-    if holders().count() == 1 && !matches!(scenario.lock, Lock::Raft(_)) {
+    if holders().count() == 1 && !scenario.lock.is_leadership() {
         let name = format!("second {}", first.name);
         scenario.worker.push(Worker { name, host: None, sidecar: None, identity: None, ..first.clone() });
     }
-    let lease = scenario.lock.for_worker(&first).granted_ttl().0;
+    let lease = scenario.lock_of(&first).granted_ttl().0;
     let rarely = lease.scaled(1, 1_000);
     for index in 0..scenario.worker.len() {
         let wait = match scenario.wait(&scenario.worker[index]) {

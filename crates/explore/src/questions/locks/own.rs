@@ -1,7 +1,7 @@
 //! The row with the user's document as it is, without its faults.
 
 use document::lint::requires_tokens;
-use document::model::{Client, Lock, Scenario, StoreKind, Wait, Worker};
+use document::model::{Client, Scenario, StoreKind, Wait, Worker};
 use document::remedies::RemedyKind;
 use document::{Document, Dur, Path, Problems, StoreKey};
 
@@ -64,7 +64,7 @@ fn add_rival(
     let competes =
         |other: &Worker| other.name != holder.name && other.locks().iter().any(|lock| locks.contains(lock));
     // With Raft, a further worker would need a node of its own.
-    if locks.is_empty() || stated.worker.iter().any(competes) || matches!(stated.lock, Lock::Raft(_)) {
+    if locks.is_empty() || stated.worker.iter().any(competes) || stated.lock.is_leadership() {
         return Ok(false);
     }
     let mut names = (2..).map(|nth| format!("worker-{nth}"));

@@ -83,20 +83,7 @@ fn set_lease(document: &mut Document, preset: &Scenario, lease: Span) -> Result<
     if preset.lock.ttl().0 > Span::ZERO {
         set(LockKey::TTL, lease)?;
     }
-    match &preset.lock {
-        Lock::Zookeeper(servers) => {
-            set(LockKey::TICK, servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2)))
-        }
-        // The proportions of client-go's 15 s, 10 s and 2 s.
-        Lock::Kubernetes(_) => {
-            set(LockKey::RENEW_DEADLINE, lease.scaled(2, 3))?;
-            set(LockKey::RETRY, lease.scaled(2, 15))
-        }
-        Lock::Hazelcast(group) => {
-            set(LockKey::SESSION_HEARTBEAT, group.session_heartbeat.0.min(lease.scaled(1, 3)))
-        }
-        _ => Ok(()),
-    }
+    preset.lock.timers_for(lease).into_iter().try_for_each(|(key, value)| set(key, value))
 }
 
 impl LockRow {
@@ -110,7 +97,7 @@ impl LockRow {
         setup.write_to(&mut document)?;
         let mut row = Self::new(lock, preset, document, setup);
         row.check(true)?;
-        if matches!(preset.lock, Lock::Raft(_)) && row.problem.is_none() {
+        if preset.lock.is_leadership() && row.problem.is_none() {
             row.problem = Some("only the worker beside the leader can hold it".to_owned());
         }
         if row.token != Token::Missing {
@@ -191,8 +178,8 @@ impl LockRow {
         self.problem.is_none() && super::column::survey(self).is_some()
     }
 
-    pub(crate) const fn has_no_lock(&self) -> bool {
-        matches!(self.preset.lock, Lock::None(_))
+    pub(crate) fn has_no_lock(&self) -> bool {
+        self.preset.lock.is_none()
     }
 
     pub(crate) fn has_one_server(&self) -> bool {

@@ -1,15 +1,13 @@
 //! Conditions under which a figure holds for all phases and random waits. The crate's `README.md` has the
 //! arguments, and `tests/tests/slow/tolerances` compares them with random runs.
 
-use document::model::{Anchor, Client, DurationOf, GiveUp, Lock, Shape, Takeover, Wait};
+use document::model::Feature;
+use document::model::{Anchor, Client, GiveUp, Shape, Wait};
 use kernel::Span;
 
 use super::Figure;
 use super::configuration::Configuration;
 use super::experiment::Experiment;
-
-/// Default of `lock.expiry_check`.
-const ETCD_EXPIRY_CHECK: Span = Span::from_millis(500);
 
 /// Returns true if both workers have the same lease, release it at once, and talk to the lock service themselves, with
 /// right clocks.
@@ -17,24 +15,14 @@ fn is_plain(configuration: &Configuration) -> bool {
     let Configuration { scenario, candidate, .. } = configuration;
     configuration.parties().all(|party| party.sidecar.is_none() && party.hold_at_least.is_none())
         && configuration.wrong_clocks().next().is_none()
-        && scenario.lock.for_worker(candidate) == configuration.client().lock
+        && scenario.lock_of(candidate) == configuration.client().lock
 }
 
 /// Returns the longest time after its last renewal at which a holder that cannot renew gives up; `None` if that is
 /// not known, or if the service can end a lease early.
 fn gives_up_after(configuration: &Configuration) -> Option<Span> {
     let client = configuration.client();
-    let expires_on_time = matches!(
-        configuration.scenario.lock,
-        Lock::Kubernetes(_)
-            | Lock::Etcd(_)
-            | Lock::Redis(_)
-            | Lock::Redlock(_)
-            | Lock::PostgresRow(_)
-            | Lock::DynamodbItem(_)
-            | Lock::DynamodbLockClient(_)
-    );
-    let is_known = expires_on_time
+    let is_known = client.lock.has(Feature::ExpiresOnTime)
         && is_plain(configuration)
         && configuration.lease().is_some()
         && client.give_up != GiveUp::FirstError
@@ -71,8 +59,8 @@ pub(super) fn depends_only_on_start(experiment: &Experiment) -> bool {
         && gives_up_after(configuration).is_some_and(|after| Some(after) <= configuration.lease())
         && network.jitter.0 == Span::ZERO
         && network.link.is_empty()
-        // etcd renews a lease without its disk. Elsewhere, a renewal can wait for a write of the candidate.
-        && (lock.disk_latency().0 == Span::ZERO || matches!(lock, Lock::Etcd(_)))
+        // A renewal that needs the disk can wait for a write of the candidate.
+        && (lock.disk_latency().0 == Span::ZERO || lock.has(Feature::RenewsWithoutDisk))
 }
 
 /// Returns a time that no takeover or overlap exceeds, if one is known for the configuration.
@@ -83,7 +71,7 @@ pub(super) fn longest(experiment: &Experiment) -> Option<Span> {
         let stops = gives_up_after(configuration).and(client.stops_after())?;
         let overlap = stops.saturating_sub(configuration.lease()?);
         // With other locks, the candidate cannot always take over at the end of the lease.
-        let is_reached = overlap == Span::ZERO || matches!(scenario.lock, Lock::Kubernetes(_));
+        let is_reached = overlap == Span::ZERO || scenario.lock.has(Feature::TakeoverAtExpiry);
         return is_reached.then_some(overlap);
     }
     let (lease, trip) = (configuration.lease()?, configuration.round_trip());
@@ -98,23 +86,8 @@ pub(super) fn longest(experiment: &Experiment) -> Option<Span> {
         return None;
     }
     let releases = figure == Figure::TakeoverStop && configuration.releases_at_stop();
-    let unless_released = |time: Span| if releases { Span::ZERO } else { time };
+
     let shutdown = if figure == Figure::TakeoverStop { configuration.shutdown_time() } else { Span::ZERO };
-    let after_stop = match (&*client.lock, scenario.wait(candidate)) {
-        (Lock::Kubernetes(record), Wait::Poll(every))
-            if record.takeover != Takeover::Timestamp && record.duration_of == DurationOf::Holder =>
-        {
-            // The candidate waits once before it sees the last renewal, and once after the lease.
-            let wait = if record.jitter { every.0.scaled(11, 5) } else { every.0 };
-            Some(unless_released(lease + wait) + wait + trip.times(5))
-        }
-        (Lock::Redis(_) | Lock::PostgresRow(_), Wait::Poll(every)) => {
-            Some(unless_released(lease) + every.0 + trip.times(5))
-        }
-        (Lock::Etcd(etcd), Wait::Queue | Wait::Watch) if !releases => {
-            Some(lease + etcd.expiry_check.map_or(ETCD_EXPIRY_CHECK, |every| every.0) + trip.times(12))
-        }
-        _ => None,
-    };
-    Some(shutdown + after_stop?)
+    let wait = Some(scenario.wait(candidate)).filter(|wait| *wait != Wait::Skip)?.of_client();
+    Some(shutdown + client.lock.longest_takeover(wait, (!releases).then_some(lease), trip)?)
 }

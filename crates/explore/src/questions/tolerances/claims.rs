@@ -1,6 +1,6 @@
 //! The result of the search for a figure, as a line of a data sheet and as a claim.
 
-use document::model::{Client, Lock, TimeoutAction};
+use document::model::{Client, TimeoutAction};
 use document::{Path, WorkerKey};
 use kernel::Span;
 
@@ -15,8 +15,7 @@ use crate::kit::outcome::Failure;
 impl Experiment {
     /// Returns true if the takeover follows the close of the crashed holder's connection, and waits for no lease.
     fn crash_frees_lock(&self) -> bool {
-        self.figure == Figure::TakeoverCrash
-            && matches!(*self.configuration.client().lock, Lock::PostgresAdvisory(_))
+        self.figure == Figure::TakeoverCrash && self.configuration.scenario.lock.connection().is_some()
     }
 
     fn conditions(&self) -> Vec<Condition> {

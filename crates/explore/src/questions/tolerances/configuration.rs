@@ -1,6 +1,6 @@
 //! The part of a document that a data sheet describes: the lock, two clients and their stores.
 
-use document::model::{Client, Host, Lock, Scenario, Wait, Worker, time_in};
+use document::model::{Client, Host, Scenario, Wait, Worker, time_in};
 use document::product::SettingValue;
 use document::text::rounded_length;
 use document::{Chance, Document, LockKey, NetworkKey, Owner, Path, Problems, SignedDur, limits};
@@ -8,7 +8,6 @@ use kernel::Span;
 
 use super::edits::without_faults;
 use super::program::Writes;
-use crate::kit::catalogue::clock_margin;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
@@ -36,7 +35,8 @@ impl Configuration {
             return Err(document.problem_at("worker", message, None).into());
         };
         let lock_name = first.locks()[0].to_owned();
-        let mut hosts = if let Lock::Raft(raft) = &scenario.lock { raft.nodes.clone() } else { Vec::new() };
+        let mut hosts =
+            if scenario.lock.is_leadership() { scenario.lock.nodes().to_vec() } else { Vec::new() };
         let leader = document.get(&Path::lock(LockKey::LEADER));
         kernel::order::by_key(&mut hosts, |node| leader.as_ref() != Some(node));
         let users = scenario.worker.iter().filter(|worker| worker.locks().contains(&lock_name.as_str()));
@@ -102,7 +102,7 @@ impl Configuration {
 
     /// Returns true if the holder is the worker beside the leader of the servers.
     pub(crate) fn is_leadership(&self) -> bool {
-        matches!(self.scenario.lock, Lock::Raft(_))
+        self.scenario.lock.is_leadership()
     }
 
     /// Returns true if a worker shares its host with a server, so that faults hit both.
@@ -118,7 +118,7 @@ impl Configuration {
 
     /// Returns the settings that a sheet lists; none for a lock without durations.
     pub(crate) fn settings(&self) -> Vec<SettingValue> {
-        let is_advisory = matches!(self.scenario.lock, Lock::PostgresAdvisory(_));
+        let is_advisory = self.scenario.lock.connection().is_some();
         let mut settings = self.client().settings();
         settings.retain(|known| {
             known.setting.role.is_some()
@@ -153,15 +153,14 @@ impl Configuration {
 
     /// Returns the time after which the server closes an idle connection, and with it frees the lock.
     pub(super) fn idle_timeout(&self) -> Option<Span> {
-        let Lock::PostgresAdvisory(server) = &self.scenario.lock else { return None };
-        server.effective_idle_timeout()
+        self.scenario.lock.connection()?.idle_timeout
     }
 
     /// Returns the time after the grant at which a holder loses the lock without any fault, if the lease does not
     /// decide it: the client stops renewing, or the server closes an idle connection.
     pub(crate) fn hold_limit(&self) -> Option<Span> {
-        match &self.scenario.lock {
-            Lock::PostgresAdvisory(_) if !self.renews() => self.idle_timeout(),
+        match self.scenario.lock.connection() {
+            Some(_) if !self.renews() => self.idle_timeout(),
             _ => self.client().renew.max_duration.map(|most| most.0),
         }
     }
@@ -181,14 +180,14 @@ impl Configuration {
     /// that does not expire gets a minute.
     pub(super) fn free_after(&self) -> Span {
         let Client { lock, free_after, .. } = self.client();
-        match &*lock {
-            Lock::PostgresAdvisory(_) => self.scenario.longest_silence(),
-            _ if self.lease().is_none() => Span::from_secs(60),
-            Lock::Chubby(cell) => free_after + cell.grace.0,
-            Lock::MessageQueue(queue) => free_after + queue.longest_check_delay(free_after),
-            // A candidate that compares timestamps also waits for the allowance for clock offsets.
-            lock => free_after + clock_margin(lock).unwrap_or_default(),
+        if lock.connection().is_some() {
+            return self.scenario.longest_silence();
+        } else if self.lease().is_none() {
+            return Span::from_secs(60);
         }
+        // A candidate that compares timestamps also waits for the allowance for clock offsets.
+        let allowances = [lock.timer(LockKey::GRACE), lock.expiry().clock_margin()].into_iter().flatten();
+        allowances.fold(free_after + lock.longest_check_delay(free_after), |sum, time| sum + time)
     }
 
     /// Returns the interval at which the candidate asks in experiments, if it would skip its run.
@@ -203,8 +202,8 @@ impl Configuration {
             Wait::Poll(every) => every.0.times(5),
             _ => Span::ZERO,
         };
-        let elections = match &self.scenario.lock {
-            Lock::Raft(raft) => raft.election_timeout.0.times(4),
+        let elections = match self.scenario.lock.log() {
+            Some(log) if self.is_leadership() => log.election_timeout.0.times(4),
             _ => Span::ZERO,
         };
         self.free_after().scaled(11, 10)

@@ -1,6 +1,6 @@
 //! The scenarios of experiments, as edits of the user's document.
 
-use document::model::{Client, FaultKind, Lock, Worker};
+use document::model::{Client, FaultKind, Worker};
 use document::{Document, Dur, FaultKey, LockKey, NetworkKey, Path, Problem, Value, WorkerKey, limits};
 use kernel::Span;
 
@@ -201,15 +201,15 @@ impl Experiment {
 
     /// Returns the key and the value that give the periodic check of a queue its worst phase.
     fn worst_check(&self, probe: &Probe) -> Option<(Path, Span)> {
-        let Lock::MessageQueue(queue) = &self.configuration.scenario.lock else { return None };
-        let (every, lease) = (queue.check_interval()?, self.configuration.lease()?);
+        let queue = self.configuration.scenario.lock.queue()?;
+        let (every, lease) = (queue.check_every?, self.configuration.lease()?);
         // A check can come at the instant of the expiry. A few takeovers have this phase, too, and give the shortest.
         if self.figure.group() != FigureGroup::Takeover || probe.seed % 8 == 2 {
             return Some((Path::lock(LockKey::CHECK_EVERY), Span::ZERO));
         }
         // The last pass comes as late as it can. Checks before the first pass would change nothing.
         let last = span(probe.holder + self.steady.renewal) + lease + queue.longest_check_delay(lease);
-        let passes = u64::from(queue.check_passes.unwrap_or(1));
+        let passes = u64::from(queue.check_passes);
         Some((Path::lock(LockKey::FIRST_CHECK), last.saturating_sub(every.times(passes - 1))))
     }
 

@@ -1,6 +1,7 @@
 //! The sentences under a data sheet: what makes all its figures doubtful, and what it assumes.
 
-use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
+use document::model::Expiry;
+use document::model::{Client, Host, PatroniTimeouts, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
 use document::{LockKey, Owner, Path};
 
@@ -109,7 +110,8 @@ fn needs_handler(configuration: &Configuration, figures: &[Tolerance]) -> bool {
     let Client { worker, lock, .. } = configuration.client();
     configuration.client().preset().is_none()
         && worker.release_on_terminate.is_none()
-        && !matches!(*lock, Lock::PostgresAdvisory(_) | Lock::Handover(_) | Lock::Raft(_) | Lock::None(_))
+        && !lock.is_leadership()
+        && !matches!(lock.expiry(), Expiry::Never | Expiry::WaitedOut)
         && figures.iter().any(|tolerance| tolerance.figure == Figure::TakeoverStop)
 }
 
@@ -131,9 +133,8 @@ fn settings(configuration: &Configuration) -> Option<String> {
         if given.adjusted() != given {
             return Some(format!("Patroni 4.1 would change these settings to {}.", given.adjusted()));
         }
-    } else if let Lock::Kubernetes(record) = lock
-        && record.renew_deadline.is_none()
-        && record.effective_renew_deadline() != kernel::Span::from_secs(10)
+    } else if lock.follows_lease(LockKey::RENEW_DEADLINE)
+        && lock.timer(LockKey::RENEW_DEADLINE) != Some(kernel::Span::from_secs(10))
     {
         return Some(NO_DEADLINE.to_owned());
     }
@@ -175,9 +176,7 @@ fn parties(configuration: &Configuration) -> Vec<String> {
 /// Describes the faults.
 fn faults(configuration: &Configuration, figures: &[Tolerance]) -> Vec<String> {
     let (lock, mut notes) = (&configuration.scenario.lock, Vec::new());
-    if let Lock::MessageQueue(queue) = lock
-        && let Some(every) = queue.check_interval()
-    {
+    if let Some(every) = lock.timer(LockKey::CHECK_EVERY) {
         notes.push(format!(
             "Takeovers include the longest wait for a check, which runs every {}. For the other values, an expired message is back at once.",
             length(every)

@@ -1,6 +1,6 @@
 //! Documents with the defaults of a client library or a lock service.
 
-use document::model::{Client, KINDS, Lock};
+use document::model::{Client, KINDS};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
 use document::product::Preset;
 use document::{Document, Path, Problem, Problems, StandIn, WorkerKey, hint};
@@ -60,9 +60,9 @@ start   = "500ms"
     };
     let mut steady = with_job("repeat = 1000")?;
     let scenario = steady.scenario()?;
-    if let Lock::Raft(raft) = &scenario.lock {
+    if scenario.lock.is_leadership() {
         add(&mut steady, "worker", &[("name", "C"), ("extends", "B")])?;
-        for (worker, node) in ["A", "B", "C"].into_iter().zip(&raft.nodes) {
+        for (worker, node) in ["A", "B", "C"].into_iter().zip(scenario.lock.nodes()) {
             steady.set(&Path::worker(worker, WorkerKey::HOST), node)?;
         }
     }

@@ -1,7 +1,8 @@
 //! The ranges of a product's settings, its rules for them, and their places in a document.
 
 use document::lint::{Finding, Rule};
-use document::model::{GiveUp, Lock, Worker};
+use document::model::Feature;
+use document::model::{GiveUp, Worker};
 use document::product::{self, Role, SettingValue, Snippet, key_text};
 use document::{Document, Dur, LockKey, Owner, Path, Problems, ValueChange};
 use kernel::Span;
@@ -168,8 +169,7 @@ fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
     let kind = client.lock.kind();
     let setting = |SettingValue { setting, value, .. }| {
         let role = setting.role.filter(|_| !setting.is_fixed)?;
-        let takes_seconds =
-            role == Lease && (kind.ttl_min.0 >= SECOND || matches!(*client.lock, Lock::Etcd(_)));
+        let takes_seconds = role == Lease && (kind.ttl_min.0 >= SECOND || kind.has(Feature::WholeSeconds));
         let step = client.unit(setting).max(match value {
             _ if takes_seconds || value >= SECOND.times(5) => SECOND,
             _ if value >= Span::from_millis(500) => Span::from_millis(100),

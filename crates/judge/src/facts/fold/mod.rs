@@ -16,7 +16,8 @@ mod work;
 
 use ::locks::{GrantId, Key};
 use ::stores::Op;
-use document::model::{ClockKind, Lock, Scenario};
+use document::model::Expiry;
+use document::model::{ClockKind, Scenario};
 use kernel::{
     FaultId, HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace,
 };
@@ -27,7 +28,7 @@ use self::index::FactIndex;
 use self::request_map::RequestMap;
 use self::store_waits::OpenRequest;
 use self::stores::StoredEntry;
-use super::clocks::{Clocks, is_timed_by_workers};
+use super::clocks::Clocks;
 use super::{Facts, Incident, IncidentKind, Loss, WrongClock};
 use crate::world::topology::Topology;
 use actors::SidecarMsg;
@@ -43,8 +44,8 @@ pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
 /// Derives the facts of a run of this scenario.
 pub fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) -> Facts {
     let timing = Timing {
-        is_timed_by_workers: is_timed_by_workers(&scenario.lock),
-        follows_wall_clock: matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.clock == ClockKind::Wall),
+        is_timed_by_workers: scenario.lock.expiry().is_by_workers(),
+        follows_wall_clock: scenario.lock.expiry() == Expiry::Server(ClockKind::Wall),
         pauses_before_send: pauses::pauses_before_send(scenario),
     };
     let mut facts = fold_with(trace, topology, timing);

@@ -13,10 +13,9 @@ use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimT
 pub use self::faults::PlannedFault;
 pub(crate) use self::faults::plan_fault;
 pub use self::network::usual_delay;
-pub use self::service::etcd::promote_extend;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Lock, Scenario, Shape, Step, StoreKind};
+use document::model::{Scenario, Shape, Step, StoreKind};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -192,16 +191,7 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
     network::links(&scenario.network, &topology, &mut plan);
     workers::retransmissions(scenario, &topology, &mut plan);
     let service = service::Service::new(&scenario.lock, &topology);
-    if matches!(scenario.lock, Lock::Consul(_)) {
-        plan.probe_hosts(locks::consul::HOST_CONNECTIONS, service.members().to_vec());
-    }
-    if let Lock::RedisReplicated(redis) = &scenario.lock {
-        plan.monitor(
-            &service.members(),
-            locks::redis_replicated::FIRST_SENTINEL_CONNECTION,
-            redis.down_after.0,
-        );
-    }
+    scenario.lock.connect(&service.members(), &mut plan);
     let mut database: Vec<ProcessId> = topology.only_server().into_iter().collect();
     database.extend(stores::in_database(scenario, &topology).iter().map(|(store, _)| store));
     plan.join(database);
@@ -239,18 +229,17 @@ fn add_processes(scenario: &Scenario) -> Topology {
     let mut topology = Topology {
         shape: scenario.lock.kind().shape,
         grant_quorum: scenario.lock.grant_quorum(),
-        has_grant_copies: matches!(scenario.lock, Lock::Redlock(_) | Lock::Handover(_))
+        has_grant_copies: scenario.lock.kind().shape == Shape::IndependentMajority
             && scenario.lock.nodes().len() > 1,
-        tokens_are_terms: matches!(scenario.lock, Lock::Raft(_)),
+        tokens_are_terms: scenario.lock.mechanism().tokens == locks::Tokens::Terms,
         ..Topology::default()
     };
     for node in scenario.lock.nodes() {
         topology.add(node, None, Group::LockService);
     }
-    if let Lock::Raft(lock) = &scenario.lock {
+    if let Some(log) = scenario.lock.log().filter(|_| scenario.lock.is_leadership()) {
         let servers: Vec<ProcessId> = topology.members.iter().map(|member| member.process).collect();
-        let leader = service::leader(lock.leader.as_deref(), &lock.nodes, &servers);
-        topology.first_leader = leader.map(|leader| (leader, lock.term));
+        topology.first_leader = log.first_leader(scenario.lock.nodes(), &servers);
     }
     for worker in &scenario.worker {
         let process = topology.add(&worker.name, worker.host.as_deref(), Group::Workers);

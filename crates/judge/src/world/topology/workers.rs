@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use kernel::{Plan, ProcessId, Span};
-use locks::{HolderQuery, Policy};
+use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy};
 
 use super::service::Service;
 use super::{Group, Member, Topology, named, stores};
@@ -13,9 +13,6 @@ use actors::{
 };
 use document::model::{self, Client, Scenario, Step};
 use document::product::{self, FixedBehavior};
-
-/// Time for which Linux retransmits data, such as the statement that unlocks an advisory lock (`tcp_retries2`).
-const TCP_RETRANSMISSION: Span = Span::from_secs(924);
 
 fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
     let client = Client::of(scenario, worker);
@@ -27,33 +24,14 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         timeout: client.timeout,
         retry: client.retry,
         renew_first: renew.first.map(Span::from),
-        backoff: renew
-            .backoff
-            .map(|backoff| locks::Backoff::new(backoff.initial.0, backoff.percent, backoff.max.0)),
-        anchor: match client.anchor {
-            model::Anchor::Sent => locks::Anchor::Sent,
-            model::Anchor::Received => locks::Anchor::Received,
-            model::Anchor::Attempt => locks::Anchor::Attempt,
-            model::Anchor::Failure => locks::Anchor::Failure,
-            model::Anchor::FirstAttempt => locks::Anchor::FirstAttempt,
-        },
-        clock: clock(renew.clock.unwrap_or(model::ClockKind::Monotonic)),
-        give_up: match client.give_up {
-            model::GiveUp::StopTime => locks::GiveUp::StopTime,
-            model::GiveUp::Deadline => locks::GiveUp::Deadline,
-            model::GiveUp::FirstError => locks::GiveUp::FirstError,
-            model::GiveUp::After(span) => locks::GiveUp::After(span.0),
-            model::GiveUp::Never => locks::GiveUp::Never,
-        },
+        backoff: renew.backoff,
+        anchor: client.anchor,
+        clock: renew.clock.unwrap_or(ClockKind::Monotonic),
+        give_up: client.give_up,
         check_every: renew.check_every.unwrap_or_default().0,
-        wait: match client.wait {
-            model::Wait::Poll(every) => locks::Wait::Poll(every.0),
-            model::Wait::Watch => locks::Wait::Watch,
-            model::Wait::Queue => locks::Wait::Queue,
-            model::Wait::Skip => locks::Wait::Poll(Span::ZERO),
-        },
+        wait: client.wait.of_client(),
         renews: client.renews,
-        schedule: clock(renew.schedule.unwrap_or(model::ClockKind::Monotonic)),
+        schedule: renew.schedule.unwrap_or(ClockKind::Monotonic),
         tries_once: client.wait == model::Wait::Skip,
         is_blocking: renew.blocking.unwrap_or(false),
         failures_max: renew.max_failures,
@@ -69,15 +47,9 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         attempts_max: renew.attempts,
         renewal_checks_owner: renew.checks_owner.unwrap_or(true),
         renews_in_shutdown: renew.during_shutdown.unwrap_or(true),
-        release_checks_owner: worker
-            .release_checks_owner
-            .unwrap_or(!matches!(scenario.lock, model::Lock::Zookeeper(_))),
+        release_checks_owner: worker.release_checks_owner.unwrap_or(!scenario.lock.has(Feature::NamedNodes)),
         has_new_identity: worker.has_new_identity(),
-        on_lost_claim: match worker.on_lost_claim {
-            Some(model::LostClaim::Retry) => locks::LostClaim::Resend,
-            Some(model::LostClaim::Leave) => locks::LostClaim::Leave,
-            Some(model::LostClaim::Release) | None => locks::LostClaim::Release,
-        },
+        on_lost_claim: worker.on_lost_claim.unwrap_or(LostClaim::Release),
         identity: None,
     }
 }
@@ -118,12 +90,8 @@ fn schedule(topology: &Topology, worker: &model::Worker) -> Option<Schedule> {
     Some(Schedule { every: worker.every?.0, items: topology.stores.iter().map(items).collect() })
 }
 
-/// Makes the links between workers and lock servers retransmit, for as long as a client waits for an answer. A
-/// client that gets none for the release of an advisory lock closes its connection, and that is retransmitted instead.
+/// Makes the links between workers and lock servers retransmit, for as long as a client waits for an answer.
 pub(super) fn retransmissions(scenario: &Scenario, topology: &Topology, plan: &mut Plan<Actor>) {
-    if matches!(scenario.lock, model::Lock::PostgresAdvisory(_)) {
-        plan.retransmit_closes(TCP_RETRANSMISSION);
-    }
     for member in topology.group(Group::Workers) {
         let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
         if let Client { retransmit: true, timeout, .. } = Client::of(scenario, worker) {
@@ -132,13 +100,6 @@ pub(super) fn retransmissions(scenario: &Scenario, topology: &Topology, plan: &m
                 plan.retransmit(server.host, member.host, timeout);
             }
         }
-    }
-}
-
-pub(super) fn clock(clock: model::ClockKind) -> locks::ClockKind {
-    match clock {
-        model::ClockKind::Monotonic => locks::ClockKind::Monotonic,
-        model::ClockKind::Wall => locks::ClockKind::Wall,
     }
 }
 
@@ -164,7 +125,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
     let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
     let program = worker.program.as_deref().unwrap_or_default();
     let mut locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
-    let is_bounded = worker.every.is_some() || matches!(scenario.lock, model::Lock::MessageQueue(_));
+    let is_bounded = worker.every.is_some() || scenario.lock.is_queue();
     let bounded = is_bounded.then_some(program);
     let mut compiler =
         Compiler { bounded, topology, locks: &mut locks, ops: Vec::new(), counters: 0, items: None };
@@ -244,7 +205,7 @@ fn clients(
     locks: &[String],
 ) -> Vec<Rc<locks::ClientConfig>> {
     let policy = Policy { identity: identity(scenario, topology, worker), ..policy(scenario, worker) };
-    let requested = scenario.lock.for_worker(worker);
+    let requested = scenario.lock_of(worker);
     let service = Service::new(&requested, topology).seen_from(process, &scenario.network, topology);
     locks.iter().map(|lock| service.client(process, lock.as_str().into(), policy)).collect()
 }

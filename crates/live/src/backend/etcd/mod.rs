@@ -6,7 +6,6 @@ mod observer;
 
 use anyhow::{Result, ensure};
 use async_trait::async_trait;
-use document::model;
 use servers::etcd::Member;
 use servers::{Program, reserve_address};
 
@@ -15,7 +14,7 @@ use crate::connection::{Address, Protocol};
 use crate::machine::{data, programs};
 
 #[async_trait(?Send)]
-impl Backend for model::Etcd {
+impl Backend for locks::etcd::Settings {
     fn protocol(&self) -> Protocol {
         Protocol::Etcd
     }

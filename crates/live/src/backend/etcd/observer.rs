@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use async_trait::async_trait;
-use document::model;
 use serde_json::{Value, json};
 
 use super::api::{Api, decode, encode, first_created, number, prefix_end, problem};
@@ -19,7 +18,7 @@ const SHARED_WRITES_MAX: u64 = 100;
 
 pub(super) struct Cluster {
     api: Api,
-    settings: model::Etcd,
+    settings: locks::etcd::Settings,
     access: Access,
     /// Names by member ID.
     ids: BTreeMap<String, String>,
@@ -34,7 +33,7 @@ pub(super) struct Cluster {
 }
 
 impl Cluster {
-    pub(super) fn new(settings: model::Etcd, access: Access, is_shared: bool) -> Result<Self> {
+    pub(super) fn new(settings: locks::etcd::Settings, access: Access, is_shared: bool) -> Result<Self> {
         // Another member answers in place of one that a fault has paused.
         let api = Api::new(Some(Duration::from_millis(if is_shared { 5_000 } else { 500 })))?;
         let (ids, current, leases, of_others) = Default::default();

@@ -6,8 +6,8 @@ use std::rc::Rc;
 
 use anyhow::{Result, bail, ensure};
 use async_trait::async_trait;
-use document::model::PostgresAdvisory;
 use locks::GrantId;
+use locks::postgres_advisory::Settings;
 use locks::postgres_advisory::{Reply, Request};
 use tokio_postgres::types::Type;
 use tokio_postgres::{Client, NoTls};
@@ -25,7 +25,7 @@ const GRANTED: &str = "pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype
 const NUMBER: &str = "((classid::bigint << 32) | objid::bigint)";
 
 #[async_trait(?Send)]
-impl Backend for PostgresAdvisory {
+impl Backend for Settings {
     fn protocol(&self) -> Protocol {
         Protocol::Postgres
     }

@@ -2,8 +2,8 @@
 
 use anyhow::Result;
 use async_trait::async_trait;
-use document::model::{PostgresRow, RowRelease};
 use locks::claim::{Reply, Request};
+use locks::postgres_row::{RowRelease, Settings};
 use locks::{GrantId, Token};
 use tokio_postgres::Row;
 use tokio_postgres::types::{ToSql, Type};
@@ -15,7 +15,7 @@ use crate::machine::clock::Clock;
 use crate::recording::{Held, fingerprint, own_grant};
 
 #[async_trait(?Send)]
-impl Backend for PostgresRow {
+impl Backend for Settings {
     fn protocol(&self) -> Protocol {
         Protocol::Postgres
     }
@@ -40,14 +40,14 @@ impl Backend for PostgresRow {
 
 struct Table {
     database: Database,
-    settings: PostgresRow,
+    settings: Settings,
     access: Access,
     /// Names of all processes, in order of their ids.
     names: Vec<String>,
 }
 
 impl Table {
-    fn new(settings: &PostgresRow, access: Access, names: Vec<String>) -> Result<Self> {
+    fn new(settings: &Settings, access: Access, names: Vec<String>) -> Result<Self> {
         Ok(Self { database: Database::new(access.first()?), settings: settings.clone(), access, names })
     }
 

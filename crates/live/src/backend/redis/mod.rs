@@ -7,7 +7,7 @@ mod observer;
 
 use anyhow::{Context as _, Result};
 use async_trait::async_trait;
-use document::model::{self, Persistence, RedisToken};
+use locks::redis::{Persistence, RedisToken, Settings};
 use servers::{Program, reserve_address};
 
 use self::connection::Connection;
@@ -16,7 +16,7 @@ use crate::connection::{Address, Protocol};
 use crate::machine::{data, programs};
 
 #[async_trait(?Send)]
-impl Backend for model::Redis {
+impl Backend for Settings {
     fn protocol(&self) -> Protocol {
         Protocol::Redis
     }

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 use async_trait::async_trait;
-use document::model::ZookeeperToken;
+use locks::zookeeper::ZookeeperToken;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use zookeeper_client::{Acls, Client as Session, CreateMode, Error};

@@ -19,6 +19,7 @@ use raft::{LogId, Payload, Raft};
 
 use super::lessor::Lessor;
 use super::{EtcdError, LeaseTimes, Msg, Reply, Request, State};
+use crate::kinds::{Describe, StateView};
 use crate::{ClockKind, Key, LeaseId};
 
 pub use self::types::{App, ServerDisk, ServerTimer, ServerTypes, ServerWrite};
@@ -286,6 +287,22 @@ impl Server {
         if self.raft.applied() >= self.compacted_at + self.config.snapshot_every {
             self.compacted_at = self.raft.applied();
             self.raft.compact(self.state.clone(), &mut MapOutbox::new(out));
+        }
+    }
+}
+
+impl Describe for Server {
+    fn describe(&self, view: &mut StateView<'_>) {
+        view.log(self.raft());
+        view.add("revision", self.state().revision.to_string());
+        for (key, value) in &self.state().keys {
+            let holder = value.lease.map(|_| view.name(ProcessId(value.value as u16)));
+            let of = holder.map_or(String::new(), |holder| format!(" by {holder}"));
+            view.add("key", format!("{key}: created{of} at revision {}", value.create_revision));
+        }
+        for (lease, deadline) in self.deadlines() {
+            let holder = view.name(ProcessId((lease.0 >> 48) as u16));
+            view.add("lease", format!("{holder}, {}", view.until(deadline)));
         }
     }
 }

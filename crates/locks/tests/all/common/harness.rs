@@ -113,7 +113,7 @@ impl Setup {
                 service: service.clone(),
                 leader: self.leader.map(|leader| (leader, 1)),
                 snapshot_every: self.snapshot_every,
-                connects_to_leader: matches!(service, AnyReplica::ZooKeeper(_)),
+                connects_to_leader: matches!(service, AnyReplica::Zookeeper(_)),
             }))
         })
     }

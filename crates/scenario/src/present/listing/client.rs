@@ -1,14 +1,17 @@
 //! Describes a worker's effective settings as behaviours.
 
+use document::LockKey;
 use document::limits::DURATION_MAX;
+use document::model::Feature;
 use document::model::{
-    Anchor, Client, DisconnectAction, FailureAction, GiveUp, LateAck, Lock, LossAction, RedisRelease, Store,
-    StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
+    Anchor, Client, DisconnectAction, FailureAction, GiveUp, LossAction, Store, StoreKind, TimeoutAction,
+    Wait, WaitSupport,
 };
 use document::product::{FixedBehavior, Question};
 use document::{Document, Dur};
 use explain::words::phrases::quantity;
 use kernel::Span;
+use locks::redis::RedisRelease;
 
 use super::behaviour::{Behaviour, Choice, Source, is_of_lock};
 use super::lines::{Line, duration, store};
@@ -21,7 +24,7 @@ const REACTIONS: [&str; 4] = ["stop", "restart", "ignore", "shut-down"];
 
 pub(super) fn behaviour(document: &Document, client: &Client<'_>, lines: &[Line]) -> Vec<Behaviour> {
     let describer = Describer { document, client, lines };
-    let has_lock = !client.worker.locks().is_empty() && !matches!(*client.lock, Lock::None(_));
+    let has_lock = !client.worker.locks().is_empty() && !client.lock.is_none();
     let mut all = Vec::new();
     if has_lock {
         all.extend(describer.renewal());
@@ -156,11 +159,11 @@ impl Describer<'_> {
     }
 
     fn is_connection(&self) -> bool {
-        matches!(*self.client.lock, Lock::PostgresAdvisory(_))
+        self.client.lock.connection().is_some()
     }
 
     fn is_queue(&self) -> bool {
-        matches!(*self.client.lock, Lock::MessageQueue(_))
+        self.client.lock.is_queue()
     }
 
     fn written_stores(&self) -> impl Iterator<Item = &Store> {
@@ -184,7 +187,7 @@ impl Describer<'_> {
         }
         renewal.detail.extend(worker.sidecar.iter().map(|sidecar| format!(" in {sidecar}")));
         renewal.detail.extend(renew.max_duration.map(|most| format!(" for at most {},", duration(most.0))));
-        if matches!(**lock, Lock::Chubby(_)) {
+        if lock.has_key(LockKey::REPLY_BEFORE_EXPIRY) {
             renewal.detail.push_str(" after each answer");
         } else {
             renewal.detail.push_str(" every");
@@ -266,7 +269,7 @@ impl Describer<'_> {
             return ", but only when the lock service says so".to_owned();
         };
         let limit = duration(limit + client.release_wait() + client.renew.check_every.unwrap_or_default().0);
-        let reaction = if matches!(*client.lock, Lock::Chubby(_)) { "waits" } else { "gives up" };
+        let reaction = if client.lock.has_key(LockKey::GRACE) { "waits" } else { "gives up" };
         let counts_anew = client.renews && matches!(client.anchor, Anchor::Attempt | Anchor::Failure);
         let exception = if counts_anew { ", or later after a pause" } else { "" };
         format!(": {reaction} after {limit} without a renewal{exception}")
@@ -281,8 +284,7 @@ impl Describer<'_> {
                 "goes on after a loss",
                 "shuts down after a loss",
             ]
-        } else if matches!(&*self.client.lock, Lock::MessageQueue(queue) if queue.late_ack != LateAck::Always)
-        {
+        } else if self.client.lock.queue().is_some_and(|queue| queue.rejects_late_acks) {
             [
                 "stops after a refused ack",
                 "starts again after a refused ack",
@@ -305,9 +307,8 @@ impl Describer<'_> {
         const ANY: &str = "releases the lock, whoever holds it";
         let checks_owner = self.client.worker.release_checks_owner != Some(false);
         let rule = match &*self.client.lock {
-            Lock::Redis(redis) => redis.release,
-            Lock::RedisReplicated(redis) => redis.release,
-            Lock::Zookeeper(_) => {
+            lock if let Some(rule) = lock.release() => rule,
+            lock if lock.has(Feature::NamedNodes) => {
                 let texts = ["releases only its own node", "releases its node by name, without a GUID"];
                 let has_guid = self.client.worker.release_checks_owner == Some(true);
                 return Some(self.flag(&[KEY], Question::ChecksOwner, texts, has_guid));
@@ -389,28 +390,29 @@ impl Describer<'_> {
 
     /// Says whose clock ends a lease, where the client decides that.
     fn deciding_clock(&self) -> Option<Behaviour> {
-        let of_record = |takeover: Takeover| {
-            let choices = vec![
-                choice("measures another holder's lease on its own clock", &[("lock.takeover", "unchanged")]),
-                choice(
-                    "compares another holder's timestamp with its clock",
-                    &[("lock.takeover", "timestamp")],
-                ),
-            ];
-            ("lock.takeover", choices, takeover == Takeover::Timestamp)
+        let lock = &self.client.lock;
+        let (key, choices) = if lock.has_key(LockKey::TIMESTAMPS) && self.has_lease() {
+            let key = "lock.timestamps";
+            (
+                key,
+                vec![
+                    choice("lets the database's clock end a lease", &[(key, "server")]),
+                    choice("lets the workers' clocks end a lease", &[(key, "client")]),
+                ],
+            )
+        } else if lock.has_key(LockKey::TAKEOVER) {
+            let key = "lock.takeover";
+            (
+                key,
+                vec![
+                    choice("measures another holder's lease on its own clock", &[(key, "unchanged")]),
+                    choice("compares another holder's timestamp with its clock", &[(key, "timestamp")]),
+                ],
+            )
+        } else {
+            return None;
         };
-        let (key, choices, compares_clocks) = match &*self.client.lock {
-            Lock::PostgresRow(row) if self.has_lease() => {
-                let choices = vec![
-                    choice("lets the database's clock end a lease", &[("lock.timestamps", "server")]),
-                    choice("lets the workers' clocks end a lease", &[("lock.timestamps", "client")]),
-                ];
-                ("lock.timestamps", choices, row.timestamps == Timestamps::Client)
-            }
-            Lock::Kubernetes(lease) => of_record(lease.takeover),
-            Lock::DynamodbLockClient(table) => of_record(table.takeover),
-            _ => return None,
-        };
+        let compares_clocks = lock.expiry().clock_margin().is_some();
         let careless = Some(choices.len() - 1);
         Some(Behaviour { careless, ..self.one_of(&[key], true, choices, usize::from(compares_clocks)) })
     }

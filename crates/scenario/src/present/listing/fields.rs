@@ -1,6 +1,7 @@
 //! What a person can change in a line, and the steps that can follow it.
 
-use document::model::{Lock, Scenario, Step};
+use document::model::Feature;
+use document::model::{Scenario, Step};
 use document::{Dur, Table, Value};
 
 use super::Program;
@@ -118,7 +119,7 @@ impl Program {
             add(&format!("release {lock}"), Place::Below, &[("release", lock)]);
         }
         add("wait until an instant", Place::Below, &[("until", "10s")]);
-        if matches!(scenario.lock, Lock::Etcd(_)) {
+        if scenario.lock.has(Feature::PlainKeys) {
             add("put a key", Place::Below, &[("put", "key")]);
         }
         if line.step.is_some() {

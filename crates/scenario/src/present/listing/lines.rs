@@ -1,6 +1,6 @@
 //! Writes the steps of a worker as lines of pseudocode.
 
-use document::model::{FailureAction, Items, Lock, Scenario, Step, Store, StoreKind, Worker, Write};
+use document::model::{FailureAction, Items, Scenario, Step, Store, StoreKind, Worker, Write};
 use document::text::{count, length, rounded_length};
 use explain::words::phrases::quantity;
 use kernel::Span;
@@ -117,7 +117,7 @@ impl Writer<'_> {
     }
 
     fn is_consumer(&self) -> bool {
-        matches!(self.scenario.lock, Lock::MessageQueue(_))
+        self.scenario.lock.is_queue()
     }
 
     fn has_read(&self, store: &str) -> bool {

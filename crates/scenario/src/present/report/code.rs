@@ -1,18 +1,22 @@
 //! Real code for the lock service and the stores of a scenario, with the scenario's names and durations.
 //!
-//! The folder `code` contains one file for each lock service, client library and kind of store. In a file,
+//! The kinds of lock and store have one file for each service, client library and store. In a file,
 //! `{{ttl_ms}}` and similar words stand for values of the scenario. A comment at its top says if the file was run, and
 //! where it differs from the scenario.
 
 mod differences;
+mod libraries;
 mod samples;
 
 use document::Document;
-use document::model::{Client, Lock, Scenario, Timestamps, Worker};
+use document::LockKey;
+use document::model::{Client, Scenario, Worker};
 use document::remedies::Remedy;
+use format::advice::Sample;
 use kernel::Span;
+use locks::LockSample;
 
-use self::samples::{LockSample, Sample};
+use self::libraries::{has_keep_alive, patroni_dcs, shedlock_provider};
 
 /// Waits without a limit. `lockAndGetToken` ignores its lease time, and starts the watchdog.
 const REDISSON_FIXED_LEASE: &str = "tryLockAndGetToken(-1, {{ttl_ms}}, TimeUnit.MILLISECONDS)";
@@ -102,7 +106,7 @@ fn filled_samples(scenario: &Scenario) -> Vec<FilledSample> {
 fn with_notes(sample: Sample, differences: &[String]) -> String {
     let (title, body) = sample.text.split_once('\n').unwrap_or_default();
     let (comment, _) = title.split_once(' ').unwrap_or_default();
-    let mut text = format!("{title}\n{comment} {}\n", sample.evidence);
+    let mut text = format!("{title}\n{comment} {}\n", samples::evidence(sample.trial));
     if !differences.is_empty() {
         text.extend([comment, " Unlike the scenario, it\n"]);
     }
@@ -110,16 +114,6 @@ fn with_notes(sample: Sample, differences: &[String]) -> String {
         text.extend([comment, " - ", difference, "\n"]);
     }
     text + "\n" + body
-}
-
-/// Returns the line of `patroni.yml` that names the lock service.
-fn patroni_dcs(lock: &Lock) -> &'static str {
-    match lock {
-        Lock::Consul(_) => "consul: {host: \"localhost:8500\"}",
-        Lock::Zookeeper(_) => "zookeeper: {hosts: [\"localhost:2181\"]}",
-        Lock::Kubernetes(_) => "kubernetes: {namespace: default, labels: {application: patroni}}",
-        _ => "etcd3: {hosts: [\"localhost:2379\"]}",
-    }
 }
 
 /// Replaces the placeholders. Where a product needs whole seconds, a lease is rounded up and an interval down, so
@@ -133,13 +127,14 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
     let (ttl, retry) = (lock.ttl().0, lock.client_defaults().retry);
     let (renew, requested) =
         client.as_ref().map_or((Span::ZERO, ttl), |client| (client.every, client.requested));
-    let deadline = if let Lock::Kubernetes(lease) = lock { lease.effective_renew_deadline() } else { ttl };
+    let deadline = lock.timer(LockKey::RENEW_DEADLINE).unwrap_or(ttl);
     let retry_timeout = client.as_ref().and_then(Client::retry_timeout).unwrap_or(renew);
     let timeout_ms = request_timeout_ms(ttl, renew);
     let idle_ms = if ttl == Span::ZERO { IDLE_MAX_MS } else { timeout_ms.min(IDLE_MAX_MS) };
-    let clock = match lock {
-        Lock::PostgresRow(row) if row.timestamps == Timestamps::Server => ".usingDbTime()",
-        _ => "// Without usingDbTime(), the workers' clocks decide when the lock expires.",
+    let clock = if lock.expiry().is_by_workers() {
+        "// Without usingDbTime(), the workers' clocks decide when the lock expires."
+    } else {
+        ".usingDbTime()"
     };
     let at_least = worker.and_then(|worker| worker.hold_at_least).map_or(ttl.scaled(1, 2), Span::from);
     let renews = client.as_ref().is_some_and(|client| client.renews);
@@ -191,22 +186,6 @@ fn lease_name(lock: &str) -> String {
 fn request_timeout_ms(ttl: Span, renew: Span) -> u64 {
     let left = if renew < ttl { ttl.saturating_sub(renew) } else { ttl };
     (left.as_micros() / 2_000).max(1)
-}
-
-/// Returns true if the worker renews, and ShedLock's `KeepAliveLockProvider` accepts its provider and its lease.
-fn has_keep_alive(client: &Client<'_>) -> bool {
-    let settings = client.settings();
-    client.renews
-        && !matches!(*client.lock, Lock::DynamodbItem(_))
-        && client.rejection(&settings, &settings).is_none()
-}
-
-fn shedlock_provider(lock: &Lock) -> &'static str {
-    match lock {
-        Lock::Redis(_) | Lock::RedisReplicated(_) => include_str!("../../../code/shedlock/redis.java"),
-        Lock::DynamodbItem(_) => include_str!("../../../code/shedlock/dynamodb.java"),
-        _ => include_str!("../../../code/shedlock/jdbc.java"),
-    }
 }
 
 #[cfg(test)]

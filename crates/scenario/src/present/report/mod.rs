@@ -9,7 +9,7 @@ mod mermaid;
 mod summary;
 mod table;
 
-use document::model::{Lock, Reads};
+use document::model::Reads;
 use document::text::seconds;
 use judge::facts::{Write, WriteKind};
 use kernel::SimTime;
@@ -36,18 +36,18 @@ fn doubts(run: &Run) -> impl Iterator<Item = String> {
 
 /// Offers ReadIndex if a deposed leader has read without it.
 fn read_index(run: &Run) -> Option<String> {
-    let asks_nobody = matches!(&run.scenario.lock, Lock::Raft(raft) if raft.reads != Reads::ReadIndex);
+    let asks_nobody = run.scenario.lock.confirmation().is_some_and(|reads| reads != Reads::ReadIndex);
     let text = "To let the leader ask a majority whether it still leads, add --set lock.reads=read-index";
     (asks_nobody && run.assessor().read_of_deposed_leader().is_some()).then(|| text.to_owned())
 }
 
 /// Names the difference from Redis Sentinel if a grant that had reached a replica was lost in a promotion.
 fn choice_of_replica(run: &Run) -> Option<String> {
-    let Lock::RedisReplicated(redis) = &run.scenario.lock else { return None };
-    let has_choice = redis.nodes.len() > 2 && run.facts.leader_terms.len() > 1;
+    let replicas = run.scenario.lock.replicas()?;
+    let has_choice = run.scenario.lock.nodes().len() > 2 && run.facts.leader_terms.len() > 1;
     let text =
         "The model promotes the first replica in the list. Sentinel prefers the one with the most data.";
-    (has_choice && redis.wait > 0 && run.verdict.lost_acks > 0).then(|| text.to_owned())
+    (has_choice && replicas.wait > 0 && run.verdict.lost_acks > 0).then(|| text.to_owned())
 }
 
 /// Formats an instant for a table column, always with three decimals: "19.050".

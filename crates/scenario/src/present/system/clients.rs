@@ -1,7 +1,7 @@
 //! Workers with their leases, and the other clients.
 
 use document::model::Shape;
-use judge::facts::{Lease, ServerRole, is_timed_by_workers};
+use judge::facts::{Lease, ServerRole};
 use judge::world::topology::Group;
 use kernel::{Health, ProcessId, SimTime};
 
@@ -78,7 +78,7 @@ fn open_lease(moment: Moment<'_>, lease: &Lease, servers: &[ServerView]) -> Serv
         Shape::IndependentMajority | Shape::SingleRecord | Shape::NoService => running.find(has_set),
     };
     keeper.map_or(ServiceLease::Unknown, |server| {
-        if is_timed_by_workers(&moment.run.scenario.lock) {
+        if moment.run.scenario.lock.expiry().is_by_workers() {
             let left_at = |at: SimTime| deadline.until.display_micros() - at.display_micros();
             return ServiceLease::Runs(part_of(left_at(moment.at), left_at(deadline.set)));
         }

@@ -1,13 +1,11 @@
 //! State of a process at an instant, in words. Read from the replayed simulation, not from the
 //! facts.
 
-mod servers;
-
 use actors::Actor;
-use document::text::{reading, token};
+use document::text::token;
 use judge::world::topology::{Member, Topology};
 use kernel::{Health, Mono, Now, ProcessId, World};
-use locks::ClockReading;
+use locks::StateView;
 
 /// State of a process.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +54,14 @@ impl Lines {
 
 fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &Topology, lines: &mut Lines) {
     match actor {
-        Actor::Lock(server, _) => servers::describe(server, world, process, topology, lines),
+        Actor::Lock(server, _) => {
+            let clock = *world.clock(world.host_of(process)).segment();
+            server.describe(&mut StateView {
+                names: &|process| topology.name(process),
+                instants: &|reading| clock.when_mono(reading),
+                lines: &mut lines.0,
+            });
+        }
         Actor::Worker(worker) => {
             lines.add("activity", worker.doing());
             for client in worker.clients() {
@@ -67,7 +72,7 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
                     lines.add("lock client", client.doing().into());
                 }
                 if let Some(stop) = client.stop() {
-                    lines.add("stop time", reading_text(stop));
+                    lines.add("stop time", stop.text());
                 }
             }
             match worker.progress() {
@@ -130,14 +135,5 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
         Actor::BackgroundWriter(background_writer) => {
             lines.add("writes started", background_writer.writes_started().to_string())
         }
-    }
-}
-
-fn reading_text(stop: ClockReading) -> String {
-    match stop {
-        ClockReading::Mono(mono) => {
-            format!("{} on its monotonic clock", reading(mono.as_micros() as i64))
-        }
-        ClockReading::Wall(wall) => format!("{} on its wall clock", reading(wall.as_micros())),
     }
 }

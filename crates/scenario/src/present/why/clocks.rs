@@ -10,7 +10,7 @@ use crate::present::run::Run;
 
 /// Returns the clock that ends the run's leases.
 pub fn deciding_clock(run: &Run) -> DecidingClock {
-    DecidingClock::in_facts(&run.scenario.lock, &run.facts)
+    DecidingClock::of(&run.scenario.lock)
 }
 
 /// Returns the process whose clock would end the lease of `holder` at an instant.

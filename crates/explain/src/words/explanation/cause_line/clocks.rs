@@ -13,7 +13,6 @@ use crate::circumstance::Circumstance;
 use crate::clock_use::renews;
 use crate::roles::FaultRole;
 use crate::words::answer::idle_phrase;
-use crate::words::phrases::is_queue;
 use crate::words::sentence::Phrase;
 use crate::words::terms::Check;
 
@@ -31,7 +30,7 @@ impl Line<'_> {
         let are_on = |process: ProcessId| skews.iter().all(|skew| run.affects(skew, process));
         let are_on_servers = skews.iter().all(|skew| run.affects_group(skew, Group::LockService));
         let is_released = run.subject.lease.is_some_and(|lease| lease.kept_since.is_some());
-        let lease = match is_queue(run.scenario) {
+        let lease = match run.scenario.lock.is_queue() {
             true => "delivery",
             false if is_released => "minimum time",
             false => "lease",

@@ -1,6 +1,6 @@
 //! Says how a change of the leader cost the subject its lock, or why it did no harm.
 
-use document::model::{FaultKind, Lock, Reads, RedisToken};
+use document::model::{FaultKind, Reads};
 use document::text::{possessive, rounded_length};
 use judge::assessment::Finding;
 use judge::facts::{Block, DeadlineBy, Ending, Lease, LeaseFate, Loss, Write};
@@ -90,11 +90,11 @@ impl Line<'_> {
 
     /// Says why the counter of a promoted `replica` has not counted a grant, unless the subject's loss is that promotion.
     pub(super) fn lost_count(&self, grant: &Lease, replica: ProcessId) -> Option<Phrase> {
-        let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
+        let lock = &self.run.scenario.lock;
         let is_told = self.is_lost_by_new_leader()
             && self.run.subject.ended().is_some_and(|(_, how)| how == Ending::Forgotten);
         let is_of_other_server = grant.deadlines.first()?.server != replica;
-        (redis.token == RedisToken::Counter && is_of_other_server && !is_told)
+        (lock.replicas().is_some() && lock.issues_tokens() && is_of_other_server && !is_told)
             .then(|| self.promotion_without(grant, replica, "grant"))
     }
 
@@ -115,8 +115,7 @@ impl Line<'_> {
 
     /// Returns the lag of the replicas, if the primary went down before it was due to send them a grant.
     fn deciding_lag(&self, lease: &Lease) -> Option<Span> {
-        let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
-        let lag = redis.lag.0;
+        let lag = self.run.scenario.lock.replicas()?.lag;
         let server = lease.deadlines.first()?.server;
         let mut terms = self.run.facts.leader_terms.iter();
         let term = terms.rfind(|term| term.process == server && term.from <= lease.granted)?;

@@ -1,6 +1,6 @@
 //! Says why a server answered a read with old data.
 
-use document::model::{Lock, Reads};
+use document::model::Reads;
 
 use super::Line;
 use crate::words::sentence::Phrase;
@@ -11,7 +11,7 @@ impl Line<'_> {
         let (server, answer) = (run.name(read.server), self.narrator.stale_answer(read));
         let mut faults = run.blocks_of(&self.attribution.causes);
         faults.retain(|block| block.from <= read.at && run.affects(block, read.server));
-        let has_lease = matches!(&run.scenario.lock, Lock::Etcd(etcd) if etcd.reads == Reads::Lease);
+        let has_lease = run.scenario.lock.reads() == Some(Reads::Lease) && !run.scenario.lock.is_leadership();
         let all = faults.clone();
         let state = if run.is_from_deposed_leader(read) {
             self.belief_of_deposed(read.server, has_lease.then_some(read.at), &mut faults)

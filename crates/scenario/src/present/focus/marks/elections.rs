@@ -2,7 +2,7 @@
 //! the stale read if it does not.
 
 use actors::Actor;
-use document::model::{Lock, Reads};
+use document::model::Reads;
 use explain::steps::LogEvent;
 use judge::facts::{Clocks, LeaderTerm, StaleRead};
 use judge::peers::PeerMessage;
@@ -73,12 +73,7 @@ impl Marks<'_> {
     /// Returns the start and the end of a leader's last lease before an election, if it answers reads from that.
     fn last_leader_lease(&self, leader: &LeaderTerm, election: SimTime) -> Option<(SimTime, SimTime)> {
         let run = self.run;
-        let reads = match &run.scenario.lock {
-            Lock::Raft(raft) => raft.reads,
-            Lock::Etcd(etcd) => etcd.reads,
-            _ => return None,
-        };
-        if reads != Reads::Lease {
+        if run.scenario.lock.reads()? != Reads::Lease {
             return None;
         }
         let end_of_term = leader.until.unwrap_or(run.end());

@@ -1,7 +1,6 @@
 //! Marks for the way of a grant to the server that leads next.
 
 use actors::types::{Note, SimTypes};
-use document::model::Lock;
 use judge::facts::{Clocks, Ending, LeaderTerm, Lease};
 use judge::logs::LogWrite;
 use kernel::{ProcessId, Record, RecordKind, Span};
@@ -29,9 +28,9 @@ impl<'a> Marks<'a> {
         let range = run.focus.from..=run.focus.to;
         let mut terms = run.facts.leader_terms.iter().filter(|term| range.contains(&term.from));
         let Some(inherited) = terms.find_map(|term| self.inherited(term)) else { return };
-        match &run.scenario.lock {
-            Lock::RedisReplicated(redis) => self.replica(inherited, redis.lag.0),
-            _ => self.majority(inherited),
+        match run.scenario.lock.replicas() {
+            Some(replicas) => self.replica(inherited, replicas.lag),
+            None => self.majority(inherited),
         }
     }
 

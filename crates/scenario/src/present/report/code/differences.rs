@@ -2,15 +2,14 @@
 
 use document::lint::requires_tokens;
 use document::model::{
-    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Lock, PutCondition, Repeat, Scenario, Step,
-    Store, StoreKind, TimeoutAction, Wait, Worker,
+    Client, FailureAction, GiveUp, Items, PutCondition, Repeat, Scenario, Step, Store, StoreKind,
+    TimeoutAction, Wait, Worker,
 };
 use document::product::Preset;
 use document::remedies::has_no_token;
-use kernel::Span;
+use locks::{Feature, LockSample};
 
-use super::has_keep_alive;
-use super::samples::LockSample;
+use super::libraries::{has_keep_alive, shedlock_checks_owner};
 
 /// Risky keys of `lock` that describe the client's requests. The samples have their safe values.
 const KEYS_OF_REQUESTS: [&str; 8] =
@@ -20,7 +19,7 @@ pub(super) fn of_lock(sample: LockSample, client: &Client<'_>) -> Vec<String> {
     let mut all = behavior(sample, client);
     all.extend(lock_steps(client.worker));
     let mut all: Vec<String> = all.into_iter().map(str::to_owned).collect();
-    all.extend(ignored("lock.", &lock_keys(client)));
+    all.extend(ignored("lock.", &lock_keys(sample, client)));
     all.extend(ignored("", &worker_keys(client)));
     all
 }
@@ -46,11 +45,7 @@ fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
         _ => true,
     };
     let checks_owner = worker.release_checks_owner != Some(false);
-    let sample_checks_owner = match (is_shedlock, &scenario.lock) {
-        (true, Lock::Redis(_)) => checks_owner,
-        (true, Lock::DynamodbItem(_)) => false,
-        _ => true,
-    };
+    let sample_checks_owner = !is_shedlock || shedlock_checks_owner(&scenario.lock, checks_owner);
     let stops = client.give_up != GiveUp::Never && worker.on_lock_loss != Some(FailureAction::Ignore);
     let waits = client.wait != Wait::Skip;
     let has_token = !has_no_token(scenario) && scenario.store.iter().any(requires_tokens);
@@ -101,9 +96,9 @@ fn lock_steps(worker: &Worker) -> Vec<&'static str> {
     ])
 }
 
-fn lock_keys(client: &Client<'_>) -> Vec<&'static str> {
+fn lock_keys(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
     let library = client.worker.client;
-    let is_redlock = library == Some(Preset::NodeRedlock);
+
     let is_patroni = library == Some(Preset::Patroni);
     let is_ignored = |key: &&str| match *key {
         "timestamps" => library != Some(Preset::Shedlock),
@@ -112,27 +107,7 @@ fn lock_keys(client: &Client<'_>) -> Vec<&'static str> {
     };
     let mut keys: Vec<_> =
         client.scenario.lock_risks().iter().map(|risk| risk.key).filter(is_ignored).collect();
-    keys.extend(match &client.scenario.lock {
-        Lock::Redis(_) => holding(&[(is_redlock, "nodes")]),
-        Lock::RedisReplicated(redis) => holding(&[(true, "nodes"), (redis.wait > 0, "wait")]),
-        Lock::Redlock(servers) => {
-            holding(&[(servers.nodes.len() != 5, "nodes"), (servers.drift.is_some(), "drift")])
-        }
-        Lock::DynamodbItem(item) => holding(&[
-            (item.clock_margin.0 > Span::ZERO, "clock_margin"),
-            (item.keep_latest_expiry, "keep_latest_expiry"),
-        ]),
-        // Patroni turns the health check off, and the script leaves it on.
-        Lock::Consul(session) => holding(&[
-            (session.token != ConsulToken::LockIndex, "token"),
-            (session.behavior != Behavior::Release, "behavior"),
-            (session.health_check == is_patroni, "health_check"),
-        ]),
-        Lock::PostgresAdvisory(server) => {
-            holding(&[(server.keepalives_idle.0 != Span::from_secs(30), "keepalives_idle")])
-        }
-        _ => Vec::new(),
-    });
+    keys.extend(holding(&client.scenario.lock.keys_beyond(sample.sample.file)));
     keys
 }
 
@@ -142,7 +117,7 @@ fn worker_keys(client: &Client<'_>) -> Vec<&'static str> {
     let plain = worker.with_usual_renewals(&scenario.lock);
     let usual = Client::of(scenario, &plain);
     let is_patroni = worker.client == Some(Preset::Patroni);
-    let derives_interval = matches!(scenario.lock, Lock::Zookeeper(_) | Lock::Kubernetes(_))
+    let derives_interval = scenario.lock.has(Feature::DerivedInterval)
         || matches!(
             worker.client,
             Some(Preset::EtcdMutex | Preset::Redisson | Preset::Redisson4 | Preset::Shedlock)

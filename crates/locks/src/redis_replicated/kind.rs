@@ -1,0 +1,182 @@
+//! Redis with replicas as a kind of lock.
+
+use std::rc::Rc;
+
+use kernel::{Machine, Plan, ProcessId};
+
+use super::{Config, FIRST_SENTINEL_CONNECTION, RedisReplicated};
+use crate::claim::ClaimRule;
+use crate::kinds::prelude::*;
+use crate::redis::{self, Persistence, Redis, RedisRelease, RedisToken};
+
+/// A Redis primary with asynchronous replicas.
+#[derive(Clone, Debug, PartialEq, Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Settings {
+    /// Names of the servers, 2 to 9, with the primary first. A failover promotes the next server in
+    /// the list. Default: ["n1", "n2", "n3"].
+    #[serde(default = "nodes::<3>")]
+    pub nodes: Vec<String>,
+    /// TTL of the lock's key. At least "1ms", or "never". Default: "30s".
+    #[serde(default = "seconds::<30>")]
+    pub ttl: Dur,
+    /// Clock by which the server expires keys. Default: "wall", the only one that Redis has.
+    #[serde(default = "wall")]
+    pub clock: ClockKind,
+    /// Way in which a worker takes the lock. Default: "atomic".
+    #[serde(default)]
+    pub claim: ClaimRule,
+    /// Way in which a worker releases the lock. Default: "atomic".
+    #[serde(default)]
+    pub release: RedisRelease,
+    /// Number that serves as the fencing token. Default: "none".
+    #[serde(default)]
+    pub token: RedisToken,
+    /// Value of the token counter when the simulation starts. Default: 0.
+    #[serde(default)]
+    pub initial_counter: u64,
+    /// Replication lag: time between a change on the primary and its transmission to the replicas.
+    /// Default: "0s"; a busy primary or network adds to it.
+    #[serde(default)]
+    pub lag: Dur,
+    /// The setting down-after-milliseconds of Sentinel: time after a ping without an answer until the
+    /// primary counts as down. A replica is promoted 0.3 to 1.3 s later. Default: "30s".
+    #[serde(default = "seconds::<30>")]
+    pub down_after: Dur,
+    /// Time after which an old primary becomes a replica once it learns of a newer primary.
+    /// Default: "0s". Sentinel needs at least "8s", but its clients ask it for the current primary.
+    #[serde(default)]
+    pub demoted_after: Dur,
+    /// The setting min-replicas-to-write: number of replicas that the primary must have heard from
+    /// recently to accept writes. Default: 0, as in Redis.
+    #[serde(default)]
+    pub min_replicas: u32,
+    /// The setting min-replicas-max-lag: maximum time since the last contact with a replica that counts
+    /// for `min_replicas`. Default: "10s", as in Redis.
+    #[serde(default = "seconds::<10>")]
+    pub max_lag: Dur,
+    /// Number of replicas that must have received a grant before the client gets it (the WAIT command).
+    /// Default: 0.
+    #[serde(default)]
+    pub wait: u32,
+    /// Timeout of `wait`. Must be shorter than the `renew.timeout` of the workers; otherwise they
+    /// give up first. After a timeout, the key remains until the worker that set it deletes it.
+    /// Default: "1s".
+    #[serde(default = "seconds::<1>")]
+    pub wait_timeout: Dur,
+    /// Data that survives a crash. Default: "none".
+    #[serde(default)]
+    pub persistence: Persistence,
+    /// Time that a server's disk needs to persist a write. Default: "0s". At most "1h".
+    #[serde(default)]
+    pub disk_latency: Dur,
+}
+
+const KIND: Kind = Kind {
+    name: "redis-replicated",
+    about: "A primary that answers before its replicas have the data. A failover loses all changes that had not reached the promoted replica.",
+    shape: Shape::PrimaryWithReplicas,
+    nodes_min: 2,
+    nodes_max: NODES_MAX,
+    ttl_min: millis::<1>(),
+    ttl_max: None,
+    wait_support: WaitSupport::Poll(millis::<200>()),
+    revision_name: "",
+    features: &[Feature::ChosenTtl, Feature::NoExpiry, Feature::Identity, Feature::OnlyWallClock],
+    known_defaults: &[],
+    remedies: &[RemedyKind::Counter, RemedyKind::Etcd, RemedyKind::Redlock],
+    phrases: Phrases { service: "Redis", leader: "primary", term: "epoch", ..Phrases::KEY },
+};
+
+impl LockKind for Settings {
+    const KIND: &Kind = &KIND;
+    const SAMPLES: &[LockSample] = redis::Settings::SAMPLES;
+
+    common_keys!(nodes, ttl, disk_latency);
+
+    fn mechanism(&self) -> Mechanism<'_> {
+        let replicas = Replicas {
+            lag: self.lag.0,
+            down_after: self.down_after.0,
+            wait: self.wait,
+            wait_timeout: self.wait_timeout.0,
+        };
+        Mechanism {
+            hold: Hold::Lease,
+            expiry: Expiry::Server(self.clock),
+            replication: Replication::Primary(replicas),
+            tokens: self.token.tokens(),
+        }
+    }
+
+    fn timer(&self, key: LockKey) -> Option<Span> {
+        (key == LockKey::DOWN_AFTER).then_some(self.down_after.0)
+    }
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.counter("initial_counter", self.initial_counter, 0);
+        check.delay("lag", self.lag);
+        check.interval("down_after", self.down_after);
+        check.delay("demoted_after", self.demoted_after);
+        check.interval("max_lag", self.max_lag);
+        check.interval("wait_timeout", self.wait_timeout);
+        let replicas = self.nodes.len().saturating_sub(1);
+        for (key, wanted) in [("min_replicas", self.min_replicas), ("wait", self.wait)] {
+            if wanted as usize > replicas {
+                check.report(key, format!("{wanted} replicas are required, but there are only {replicas}"));
+            }
+        }
+    }
+
+    fn risks(&self, _: Usage, all: &mut Risks) {
+        self.claim.risks(reset!(claim = ClaimRule::Atomic), all);
+        self.release.risks(reset!(release = RedisRelease::Atomic), all);
+        let replicas = self.nodes.len() - 1;
+        risk!(all, (self.wait as usize) < replicas => wait = 1;
+            remedy(RemedyKind::WaitForReplicas, &replicas.to_string())
+            .warning(Rule::LockLostOnFailover, &lost_on_failover("A replica that is promoted", self.lag.0)));
+        let cause = (Sign::ForgottenInRestart, "Redis does not sync each change to its disk");
+        self.persistence.risks(self.token, Some(cause), reset!(persistence = Persistence::Always), all);
+        risk!(all, self.wait == 0 => wait = 1; cause(Sign::ForgottenByReplica, IS_ASYNCHRONOUS));
+        risk!(all, self.min_replicas == 0 => min_replicas = 1; remedy(RemedyKind::MinReplicas, "1"));
+    }
+
+    fn server(&self, place: Place<'_>) -> ServerConfig {
+        let config = Config {
+            me: place.me,
+            servers: place.servers.clone(),
+            lag: self.lag.0,
+            down_after: self.down_after.0,
+            min_replicas: self.min_replicas as usize,
+            max_lag: self.max_lag.0,
+            wait: self.wait as usize,
+            wait_for: self.wait_timeout.0,
+            demoted_after: self.demoted_after.0,
+        };
+        let keys =
+            Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);
+        let service = RedisReplicated::new(Rc::new(config), keys);
+        single(AnyService::RedisReplicated(service), self.persistence.durability())
+    }
+
+    fn client(&self) -> ClientKind {
+        self.release.client(self.claim)
+    }
+
+    fn release(&self) -> Option<RedisRelease> {
+        Some(self.release)
+    }
+
+    fn sample(&self) -> Option<&'static LockSample> {
+        Self::SAMPLES.get(usize::from(self.token == RedisToken::Counter))
+    }
+
+    fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {
+        plan.monitor(servers, FIRST_SENTINEL_CONNECTION, self.down_after.0);
+    }
+
+    fn keys_beyond(&self, _sample: &str) -> Vec<(bool, &'static str)> {
+        vec![(true, "nodes"), (self.wait > 0, "wait")]
+    }
+}
