@@ -1,6 +1,5 @@
 //! `fencepost run`: runs a scenario and reports the result.
 
-use document::model::Feature;
 use std::fmt::Write as _;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
@@ -8,7 +7,7 @@ use std::path::Path;
 use anyhow::{Result, bail};
 use document::Document;
 use document::lint::Rule;
-use document::model::{Fault, FaultKind, Scenario};
+use document::model::{Fault, FaultKind, Feature, Scenario};
 use document::text::instant;
 use files::{OutputFile, Protected};
 use kernel::SimTime;

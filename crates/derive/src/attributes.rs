@@ -31,6 +31,8 @@ pub(crate) struct Attributes {
     pub(crate) missing_value: MissingValue,
     /// Set for a field that is no key of the document.
     pub(crate) skip: bool,
+    /// Set for a field whose keys are in the table of its struct.
+    pub(crate) flatten: bool,
     pub(crate) choice: ChoiceRule,
     /// The doc comment on one line.
     pub(crate) comment: String,
@@ -63,6 +65,8 @@ impl Attributes {
                     read.missing_value = function.map_or(MissingValue::Default, MissingValue::Function);
                 } else if meta.path.is_ident("skip") {
                     read.skip = true;
+                } else if meta.path.is_ident("flatten") {
+                    read.flatten = true;
                 } else if meta.path.is_ident("rename_all") {
                     if text()?.value() != "kebab-case" {
                         return Err(meta.error("expected \"kebab-case\""));

@@ -6,7 +6,7 @@
 //!
 //! The attributes are a subset of serde's and are written `#[serde(..)]`, because the schema's
 //! derive reads them as well: `default` and `default = "function"` on fields, `default` on structs,
-//! `rename` and `skip` on fields, and `rename_all = "kebab-case"` on enums. Unknown keys are always
+//! `rename`, `skip` and `flatten` on fields, and `rename_all = "kebab-case"` on enums. Unknown keys are always
 //! rejected, with or without `deny_unknown_fields`.
 //!
 //! An enum without values gets a constant `ALL` and a function `name` as well. `#[read(..)]` on an
@@ -64,7 +64,10 @@ fn help(input: &DeriveInput) -> Result<Option<Tokens>> {
     let Data::Struct(DataStruct { fields: Fields::Named(fields), .. }) = &input.data else { return Ok(None) };
     let mut entries = Vec::new();
     for field in &fields.named {
-        let Attributes { rename, comment, skip: false, .. } = Attributes::of(&field.attrs)? else { continue };
+        let Attributes { rename, comment, skip: false, flatten: false, .. } = Attributes::of(&field.attrs)?
+        else {
+            continue;
+        };
         let key = rename.or_else(|| field.ident.as_ref().map(ToString::to_string)).unwrap_or_default();
         entries.push(quote! { (#key, #comment) });
     }
@@ -100,13 +103,22 @@ fn names(input: &DeriveInput) -> Option<Tokens> {
 }
 
 fn of_struct(fields: &FieldsNamed, missing_value: MissingValue) -> Result<Tokens> {
-    let mut keys = Vec::new();
+    // The keys since the last flattened field, and the slices of those before.
+    let (mut keys, mut slices) = (Vec::new(), Vec::new());
     let mut reads = Vec::new();
     for field in &fields.named {
         let name = field.ident.as_ref();
         let attributes = Attributes::of(&field.attrs)?;
         if attributes.skip {
             reads.push(quote! { #name: Default::default() });
+            continue;
+        }
+        if attributes.flatten {
+            let flattened = &field.ty;
+            let flattened = quote! { <#flattened as ::format::read::Flatten> };
+            reads.push(quote! { #name: #flattened::read(&mut fields) });
+            slices.push(quote! { &[#(#keys),*][..], #flattened::keys() });
+            keys.clear();
             continue;
         }
         let key = attributes.rename.or_else(|| name.map(ToString::to_string)).unwrap_or_default();
@@ -117,8 +129,12 @@ fn of_struct(fields: &FieldsNamed, missing_value: MissingValue) -> Result<Tokens
         });
         keys.push(key);
     }
+    let mut keys = quote! { &[#(#keys),*] };
+    if !slices.is_empty() {
+        keys = quote! { &[#(#slices,)* #keys].concat() };
+    }
     Ok(quote! {
-        let mut fields = from.fields(&[#(#keys),*]);
+        let mut fields = from.fields(#keys);
         Self { #(#reads),* }
     })
 }

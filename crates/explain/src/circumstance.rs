@@ -1,7 +1,7 @@
 //! Finds a state of a run that helps to see why a fault changes nothing.
 
 use document::LockKey;
-use document::model::{FaultKind, StoreKind};
+use document::model::{FaultKind, Lock, StoreCheck, StoreKind};
 use judge::assessment::Assessor;
 use judge::facts::{Block, Ending, FaultTarget, Lease, hit_by};
 use judge::verdict::Activity;
@@ -98,10 +98,11 @@ impl Target<'_> {
         match self.member.group {
             Group::Stores => {
                 let store = scenario.store.iter().find(|store| *store.name == *self.member.name)?;
-                let has_timeouts = store.fence_ttl.is_some()
-                    || store.idempotency.is_some()
-                    || store.idle_timeout.is_some()
-                    || store.kind == StoreKind::Reservation;
+                let durations = store.durations();
+                let has_timeouts = durations.fence_ttl.is_some()
+                    || durations.idempotency.is_some()
+                    || durations.idle_timeout.is_some()
+                    || store.properties().check == StoreCheck::Reservation;
                 (!has_timeouts).then_some(Circumstance::StoreReadsNoClock(process))
             }
             Group::LockService if clock.owner == ClockOwner::Waiter => {

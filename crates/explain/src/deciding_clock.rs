@@ -1,7 +1,6 @@
 //! The clock by which a lease is over.
 
-use document::model::Expiry;
-use document::model::{Client, Lock, Scenario};
+use document::model::{Client, Expiry, Lock, Scenario};
 use document::product::FixedBehavior;
 use judge::facts::Facts;
 use judge::world::topology::{Group, Topology};

@@ -1,7 +1,6 @@
 //! Changes of the leader, and their meaning for the subject's lock.
 
-use document::model::Feature;
-use document::model::{FaultKind, Reads, Shape};
+use document::model::{FaultKind, Feature, Reads, Shape};
 use judge::assessment::Assessor;
 use judge::facts::{
     Block, Campaign, Deadline, DeadlineBy, Ending, FaultTarget, LeaderTerm, LeaseFate, failovers,

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use document::model::StoreKind;
 use judge::assessment::Finding;
 use judge::facts::{Ending, FaultTarget};
 use judge::reruns::{Rerun, Reruns};
@@ -100,7 +99,7 @@ impl<'a> Trials<'a> {
         }
         let mut scenario = scenario.clone();
         for store in scenario.store.iter_mut().filter(|store| store.name == topology.name(write.store)) {
-            store.kind = StoreKind::FencedRow;
+            store.settings.turn_fence_on();
         }
         let Some(fenced) = Tried::of(&self.reruns.run(&scenario)) else { return false };
         let fenced = &fenced.result;

@@ -1,6 +1,6 @@
 //! The control of a figure: the value of the document that it changes, and the values that it can have.
 
-use document::model::{Fault, Scenario, StoreKind};
+use document::model::{Fault, FenceSwitch, Scenario};
 use document::text::{capitalised, join_words, possessive};
 use document::{Document, LockKey, Owner, Path, StoreKey};
 
@@ -105,11 +105,15 @@ fn unit_at(path: &Path, document: &Document, scenario: &Scenario) -> Result<(Uni
 
 /// Returns the reason why `fence` does not suit a document, and a control that does.
 fn no_fence(document: &Document, scenario: &Scenario) -> String {
-    let (off, on) = (StoreKind::Unfenced.name(), StoreKind::FencedRow.name());
+    let (off, on) = (FenceSwitch::Off.kind().name(), FenceSwitch::On.kind().name());
     let reason = format!("`fence` needs a store that can be both `{off}` and `{on}`");
     for store in &scenario.store {
-        let (path, kind) = (Path::store(&store.name, StoreKey::KIND), store.kind.name());
-        let other = if store.kind == StoreKind::ExternalApi { on } else { off };
+        let (path, kind) = (Path::store(&store.name, StoreKey::KIND), store.kind().name());
+        let other = if !store.properties().can_reject && !store.has_fence_switch(FenceSwitch::Off) {
+            on
+        } else {
+            off
+        };
         if kind != other && document.clone().switch(&path, other).is_ok() {
             return format!("{reason}, and `{}` is `{kind}`; write {path}={kind},{other}", store.name);
         }
@@ -128,7 +132,7 @@ impl Control {
                 "none" => Ok(Self::new("", Values::Choice(vec![named("", "")]), scenario)),
                 "fence" => {
                     let path = document.fence_switch().ok_or_else(|| no_fence(document, scenario))?.path;
-                    let (off, on) = (StoreKind::Unfenced.name(), StoreKind::FencedRow.name());
+                    let (off, on) = (FenceSwitch::Off.kind().name(), FenceSwitch::On.kind().name());
                     Ok(Self { label: "Fence".to_owned(), ..Self::switch(&path, off, on, scenario) })
                 }
                 _ => {

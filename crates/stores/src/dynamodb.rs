@@ -6,9 +6,96 @@
 //! the items already written stay. If two transactions use one item at the same time, DynamoDB
 //! cancels one of them, and its client retries.
 
+use format::check::Check;
+use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
-use crate::{Admission, Concurrency, FencedRow, Guard, Item, Key, Op, Put, StoreState, Token, guard};
+use crate::properties::CLAIMED_ROW;
+use crate::risks::{self, Risks};
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Concurrency, Durations, Equal, FencedRow, Guard, Item, Key, Kind, Op, Properties,
+    Put, SampleLock, SampleStart, StoreCheck, StoreSample, StoreState, Token, guard,
+};
+
+/// DynamoDB items and a fence item. Each transaction contains a condition check of the fence
+/// and at most 99 puts.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Decision about a write whose token equals the fence.
+    #[serde(default)]
+    equal_token: Option<Equal>,
+    /// Duration of a transaction.
+    #[serde(default)]
+    transaction_time: Option<Dur>,
+    /// Condition of a put. Default: "overwrite".
+    #[serde(default)]
+    put_condition: Option<PutCondition>,
+}
+
+/// Condition of a put.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+enum PutCondition {
+    /// None: the put replaces an existing item.
+    Overwrite,
+    /// The item must not exist yet.
+    IfAbsent,
+}
+
+/// Default duration of a transaction.
+const TRANSACTION_TIME: Span = Span::from_millis(5);
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "DynamoDB items. Each transaction of at most 100 actions checks the fence.";
+
+    fn build(&self) -> Kind {
+        Kind::Dynamodb(Dynamodb {
+            fence: FencedRow { equal: self.equal_token.unwrap_or_default(), ttl: None },
+            if_absent: self.put_condition == Some(PutCondition::IfAbsent),
+            transaction: self.transaction_time.map_or(TRANSACTION_TIME, |time| time.0),
+        })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::Claims.of(sample!("dynamodb.sh", Emulated, ClaimFirst, ClaimAtStart, SendToken)))
+    }
+    fn durations(&self) -> Durations {
+        Durations {
+            write_time: self.transaction_time.map(|time| (StoreKey::TRANSACTION_TIME, time)),
+            ..Durations::default()
+        }
+    }
+    fn check(&self, check: &mut Check<'_>) {
+        check.delay("transaction_time", self.transaction_time);
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        risks::equal_token(name, self.equal_token, all);
+    }
+    fn reset(&mut self, key: StoreKey) {
+        match key {
+            StoreKey::EQUAL_TOKEN => self.equal_token = None,
+            StoreKey::TRANSACTION_TIME => self.transaction_time = None,
+            _ => {}
+        }
+    }
+}
+
+const OVERWRITES: Properties = Properties {
+    check: StoreCheck::Token,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::TOKEN,
+    claimed: CLAIMED_ROW,
+    replays: None,
+};
+const IF_ABSENT: Properties =
+    Properties { replays: Some("finds its items and writes nothing"), ..OVERWRITES };
 
 /// Maximum number of actions in a transaction.
 const ACTIONS_MAX: u32 = 100;
@@ -34,6 +121,9 @@ impl Dynamodb {
 }
 
 impl Guard for Dynamodb {
+    fn properties(&self) -> &'static Properties {
+        if self.if_absent { &IF_ABSENT } else { &OVERWRITES }
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let item = op.item().filter(|_| self.if_absent);
         match self.fence.compare(state, op) {

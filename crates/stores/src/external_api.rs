@@ -5,22 +5,131 @@
 //! has a marker. The marker must expire, or a crashed call would block its key forever. If the
 //! marker expires before the result is stored, the effect can happen twice.
 
+use format::base::limits::DURATION_MAX;
+use format::check::Check;
+use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
-use crate::{Admission, Concurrency, Guard, Item, Key, Op, Put, RetryReason, StoreState, Token};
+use crate::properties::CLAIMED_ROW;
+use crate::settings::{KindSettings, check_lifetime, or_zero};
+use crate::{
+    Admission, CheckWords, Concurrency, Durations, Guard, Item, Key, Kind, Op, Properties, Put, RetryReason,
+    SampleLock, SampleStart, StoreCheck, StoreSample, StoreState, Token,
+};
+
+/// A third-party API, with or without idempotency keys. Each item has its own key, and the API
+/// answers a retry with the stored result.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Idempotency keys of the API. Default: none, the API executes every request.
+    #[serde(default)]
+    idempotency: Option<Idempotency>,
+    /// Time between the effect of a call and its answer. Default: "0s".
+    #[serde(default)]
+    response_delay: Option<Dur>,
+}
+
+/// Idempotency keys of an external API, measured with the API's own wall clock.
+#[derive(Clone, Copy, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Idempotency {
+    /// Time for which the API stores a result. At most "10000h", which stands for a unique key that never expires.
+    pub retention: Dur,
+    /// Time for which a call counts as in progress. If it has no result by then, the API executes a
+    /// retry again. Default: "60s".
+    #[serde(default)]
+    pub in_progress_timeout: Option<Dur>,
+}
+
+impl Idempotency {
+    /// Returns the time for which a call counts as in progress.
+    pub fn in_progress(&self) -> Span {
+        self.in_progress_timeout.map_or(Span::from_secs(60), |timeout| timeout.0)
+    }
+
+    /// Returns true for the longest retention, which stands for a unique key in a table.
+    pub fn never_expires(&self) -> bool {
+        self.retention.0 >= DURATION_MAX
+    }
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "A third-party API without a fence, with or without idempotency keys.";
+
+    fn build(&self) -> Kind {
+        Kind::ExternalApi(ExternalApi {
+            idempotency: self
+                .idempotency
+                .map(|keys| KeyTtls { keep: keys.retention.0, marker: keys.in_progress() }),
+            call: or_zero(self.response_delay),
+        })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(if self.idempotency.is_some_and(|keys| keys.never_expires()) {
+            SampleStart::ReliesOnKeys.of(sample!("unique-key.sql", Run, UniqueKey))
+        } else {
+            SampleStart::ReliesOnKeys.of(sample!("external-api.sh", Mocked, IdempotencyKeys))
+        })
+    }
+    fn durations(&self) -> Durations {
+        Durations {
+            response_delay: self.response_delay,
+            idempotency: self.idempotency,
+            ..Durations::default()
+        }
+    }
+    fn check(&self, check: &mut Check<'_>) {
+        check.delay("response_delay", self.response_delay);
+        if let Some(keys) = self.idempotency {
+            check_lifetime(check, "idempotency.retention", Some(keys.retention));
+            check_lifetime(check, "idempotency.in_progress_timeout", keys.in_progress_timeout);
+        }
+    }
+    fn reset(&mut self, key: StoreKey) {
+        match key {
+            StoreKey::RESPONSE_DELAY => self.response_delay = None,
+            StoreKey::IDEMPOTENCY if let Some(keys) = &mut self.idempotency => {
+                keys.retention = Dur(DURATION_MAX);
+                keys.in_progress_timeout = Some(keys.retention);
+            }
+            _ => {}
+        }
+    }
+}
+
+const WITHOUT_KEYS: Properties = Properties {
+    check: StoreCheck::Nothing,
+    can_reject: false,
+    claim_excludes: false,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::NO_FENCE,
+    claimed: CLAIMED_ROW,
+    replays: None,
+};
+const WITH_KEYS: Properties = Properties {
+    check: StoreCheck::IdempotencyKey,
+    words: CheckWords::new("checks idempotency keys", "checks the idempotency key", "key known"),
+    replays: Some("returns the stored result"),
+    ..WITHOUT_KEYS
+};
 
 /// Carries out every call. With idempotency keys, carries out each item once.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ExternalApi {
     /// Idempotency keys; `None` if the API does not support them.
-    pub idempotency: Option<Idempotency>,
+    pub idempotency: Option<KeyTtls>,
     /// Time between the effect of a call and its answer.
     pub call: Span,
 }
 
 /// TTLs of idempotency keys, measured by the API's wall clock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Idempotency {
+pub struct KeyTtls {
     /// TTL of a stored result.
     pub keep: Span,
     /// TTL of the marker of a call in progress.
@@ -31,6 +140,9 @@ const IN_PROGRESS: u32 = 0;
 const STORED: u32 = 1;
 
 impl Guard for ExternalApi {
+    fn properties(&self) -> &'static Properties {
+        if self.idempotency.is_some() { &WITH_KEYS } else { &WITHOUT_KEYS }
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let (Some(item), Some(idempotency)) = (op.item(), self.idempotency) else { return Admission::ACCEPT };
         match state.get(Key::Item(item.number)) {
@@ -82,7 +194,7 @@ mod tests {
     use crate::fixtures::{row_with_version, write};
 
     fn with_keys(call: Span) -> ExternalApi {
-        let idempotency = Idempotency { keep: Span::from_secs(3_600), marker: Span::from_secs(60) };
+        let idempotency = KeyTtls { keep: Span::from_secs(3_600), marker: Span::from_secs(60) };
         ExternalApi { idempotency: Some(idempotency), call }
     }
 

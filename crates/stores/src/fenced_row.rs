@@ -4,19 +4,101 @@
 //! If the fence is stored with a TTL, the store forgets the highest token when the TTL expires, and
 //! then accepts stale tokens.
 
+use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
-use crate::{Admission, Guard, Key, Op, Put, Rejection, StoreState, Token, guard};
+use crate::properties::CLAIMED_ROW;
+use crate::risks::{self, Risks};
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Durations, FenceSwitch, Guard, Key, Kind, Op, Properties, Put, Rejection,
+    SampleLock, SampleStart, StoreCheck, StoreSample, StoreState, Token, guard,
+};
 
-/// Treatment of a token that equals the fence.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+/// A row with a fence: the store rejects writes with a lower token.
+#[derive(Clone, Debug, Default, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
+pub(crate) struct Settings {
+    /// Decision about a write whose token equals the fence. Default: "accepted". "rejected" is an
+    /// off-by-one error that locks the holder out.
+    #[serde(default)]
+    equal_token: Option<Equal>,
+    /// Time after the last accepted write at which the store deletes the fence, measured with the
+    /// wall clock of its host. Default: never. For `fenced-row`; for `reservation` the time after the claim
+    /// at which the reservation ends.
+    #[serde(default)]
+    fence_ttl: Option<Dur>,
+    /// Time between the check of a write and the write itself. Default: "0s", one atomic step.
+    #[serde(default)]
+    check_gap: Option<Dur>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "A row that stores the highest token it has seen and rejects lower ones.";
+
+    fn build(&self) -> Kind {
+        Kind::FencedRow(FencedRow {
+            equal: self.equal_token.unwrap_or_default(),
+            ttl: self.fence_ttl.map(|ttl| ttl.0),
+        })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::Claims.of(sample!(
+            "fenced-row.sql",
+            Run,
+            Fence,
+            ClaimFirst,
+            ClaimAtStart,
+            SendToken,
+            AtomicWrite,
+            AcceptEqualToken
+        )))
+    }
+    fn durations(&self) -> Durations {
+        Durations { check_gap: self.check_gap, fence_ttl: self.fence_ttl, ..Durations::default() }
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        risks::check_gap(name, self.check_gap, all);
+        let warning = |ttl: &str| {
+            format!(
+                "{name} deletes its fence {ttl} after the last write, and then accepts old tokens. Remove this key, or keep the fence for a day."
+            )
+        };
+        risks::fence_ttl(self.fence_ttl, &warning, all);
+        risks::equal_token(name, self.equal_token, all);
+    }
+    fn reset(&mut self, key: StoreKey) {
+        match key {
+            StoreKey::EQUAL_TOKEN => self.equal_token = None,
+            StoreKey::FENCE_TTL => self.fence_ttl = None,
+            StoreKey::CHECK_GAP => self.check_gap = None,
+            _ => {}
+        }
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Token,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: Some(FenceSwitch::On),
+    words: CheckWords::TOKEN,
+    claimed: CLAIMED_ROW,
+    replays: None,
+};
+
+/// Decision about a write whose token equals the fence.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
 pub enum Equal {
-    /// The store accepts it. The holder that raised the fence writes many times with the same
-    /// token.
+    /// The store accepts the write.
     #[default]
     Accepted,
-    /// The store rejects it. This is the fencepost error, unless each token is used for one write
-    /// only.
+    /// The store rejects the write.
     Rejected,
 }
 
@@ -45,6 +127,9 @@ impl FencedRow {
 }
 
 impl Guard for FencedRow {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let marker = self.ttl.map(|_| Put { key: Key::Fence, value: 0, ttl: self.ttl });
         match self.compare(state, op) {

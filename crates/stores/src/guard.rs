@@ -1,6 +1,6 @@
 //! The check that each kind of store performs before it accepts a write.
 
-use crate::{Concurrency, Item, Op, Put, Rejection, RetryReason, StoreState, Token, Version};
+use crate::{Concurrency, Item, Op, Properties, Put, Rejection, RetryReason, StoreState, Token, Version};
 
 /// Decision of a guard about a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,6 +40,9 @@ pub struct Effects {
 /// Decides whether a store accepts a write. A guard reads no clock: the store removes expired
 /// entries before it calls the guard.
 pub trait Guard {
+    /// Returns what the store can do.
+    fn properties(&self) -> &'static Properties;
+
     /// Decides whether to accept a raise, a write or a finish.
     fn admit(&self, state: &StoreState, op: Op) -> Admission;
 

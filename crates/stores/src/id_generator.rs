@@ -5,9 +5,68 @@
 //! millisecond. Tokens do not prevent this, but the timestamp does: each must be above the last one
 //! used.
 
+use format::StoreKey;
+use format::advice::{RemedyKind, Rule, Sign};
 use kernel::Wall;
 
-use crate::{Admission, Effects, Guard, Key, Op, Put, Rejection, RetryReason, StoreState, Token, Version};
+use crate::risks::{Risks, risk};
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Effects, Guard, Key, Kind, Op, Properties, Put, Rejection, RetryReason,
+    SampleLock, StoreCheck, StoreSample, StoreState, Token, Version,
+};
+
+/// A generator of unique IDs. Each timestamp must be higher than the last one used with the
+/// same machine number.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Stores the last used timestamp in the record of the machine number. Default: true.
+    #[serde(default)]
+    keep_last_timestamp: Option<bool>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "Unique IDs from a leased machine number. The last timestamp is the fence.";
+
+    fn build(&self) -> Kind {
+        Kind::IdGenerator(IdGenerator { persists_timestamp: self.keep_last_timestamp.unwrap_or(true) })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        None
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        if self.keep_last_timestamp == Some(false) {
+            let text = format!(
+                "{name} forgets the last timestamp. If a clock is behind, the next worker repeats IDs of the previous one."
+            );
+            all.push_mut(risk!(StoreKey::KEEP_LAST_TIMESTAMP))
+                .remedy(RemedyKind::KeepTimestamp, "true")
+                .cause(Sign::Accepted, "does not keep the last timestamp")
+                .warning(Rule::ForgottenTimestamp, &text);
+        }
+    }
+    fn reset(&mut self, key: StoreKey) {
+        if key == StoreKey::KEEP_LAST_TIMESTAMP {
+            self.keep_last_timestamp = None;
+        }
+    }
+}
+
+const REMEMBERS: Properties = Properties {
+    check: StoreCheck::Timestamp,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: true,
+    makes_ids: true,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::new("checks timestamps", "checks the timestamp", "old timestamp"),
+    claimed: "took over the machine number",
+    replays: None,
+};
+const FORGETS: Properties =
+    Properties { check: StoreCheck::Nothing, words: CheckWords::new("no check", "", ""), ..REMEMBERS };
 
 /// Generates IDs for the holder of a machine number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,6 +91,9 @@ fn millis(timestamp: u32) -> i32 {
 }
 
 impl Guard for IdGenerator {
+    fn properties(&self) -> &'static Properties {
+        if self.persists_timestamp { &REMEMBERS } else { &FORGETS }
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let (true, Some(_), Some(precondition)) = (self.persists_timestamp, op.item(), op.precondition())
         else {

@@ -10,9 +10,95 @@
 //! without appending the batch again (`ProducerStateEntry.findDuplicateBatch`), so a retry after a
 //! lost answer causes no duplicate.
 
+use format::advice::{RemedyKind, Rule, Sign};
+use format::base::limits::PARTITIONS_MAX;
+use format::check::Check;
+use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
-use crate::{Admission, Concurrency, Guard, Item, Key, Op, Put, Rejection, StoreState, Token, Version};
+use crate::risks::{Risks, risk};
+use crate::settings::{KindSettings, or_zero};
+use crate::{
+    Admission, CheckWords, Concurrency, Durations, Guard, Item, Key, Kind, Op, Properties, Put, Rejection,
+    SampleLock, SampleStart, StoreCheck, StoreSample, StoreState, Token, Version,
+};
+
+/// Kafka partitions. Each partition checks the producer's epoch against the highest epoch that
+/// this partition has seen.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Duration of a transaction.
+    #[serde(default)]
+    transaction_time: Option<Dur>,
+    /// Number of partitions, 1 to 100. Item n goes to partition n modulo this number. Default: 3.
+    #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 100)))]
+    partitions: Option<u32>,
+    /// Makes a partition ask the coordinator before it accepts a new transaction (KIP-890).
+    /// Default: false.
+    #[serde(default)]
+    verify_transactions: Option<bool>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str =
+        "Kafka partitions. Each one rejects epochs older than the newest it has seen.";
+
+    fn build(&self) -> Kind {
+        Kind::Kafka(Kafka {
+            partitions: self.partitions.unwrap_or(3),
+            verifies_epoch: self.verify_transactions.unwrap_or(false),
+            transaction: or_zero(self.transaction_time),
+        })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::Claims.of(sample!("kafka.java", Read, ClaimFirst, ClaimAtStart)))
+    }
+    fn durations(&self) -> Durations {
+        Durations {
+            write_time: self.transaction_time.map(|time| (StoreKey::TRANSACTION_TIME, time)),
+            ..Durations::default()
+        }
+    }
+    fn check(&self, check: &mut Check<'_>) {
+        check.delay("transaction_time", self.transaction_time);
+        if let Some(partitions) = self.partitions {
+            check.up_to("partitions", partitions.into(), PARTITIONS_MAX.into());
+        }
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        if self.verify_transactions != Some(true) {
+            let text = format!(
+                "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one. Kafka rejects it by default since version 3.6."
+            );
+            all.push_mut(risk!(StoreKey::VERIFY_TRANSACTIONS))
+                .remedy(RemedyKind::VerifyTransactions, "true")
+                .cause(Sign::StaleAccepted, "does not verify the epoch of a transaction with its coordinator")
+                .warning(Rule::UnverifiedTransactions, &text);
+        }
+    }
+    fn reset(&mut self, key: StoreKey) {
+        match key {
+            StoreKey::TRANSACTION_TIME => self.transaction_time = None,
+            StoreKey::VERIFY_TRANSACTIONS => self.verify_transactions = Some(true),
+            _ => {}
+        }
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Epoch,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: true,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::EPOCH,
+    claimed: "took over the transactional ID",
+    replays: Some("knows its sequence number and appends nothing"),
+};
 
 /// State of a transactional ID's producer in a partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -96,6 +182,9 @@ impl Kafka {
 }
 
 impl Guard for Kafka {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let decision = match op {
             Op::Raise(_) => {

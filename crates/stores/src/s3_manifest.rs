@@ -7,10 +7,89 @@
 
 use std::fmt;
 
+use format::advice::{RemedyKind, Rule, Sign};
+use format::check::Check;
+use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
+use crate::properties::CLAIMED_ROW;
+use crate::risks::{Risks, risk};
+use crate::settings::{KindSettings, or_zero};
 use crate::{
-    Admission, Concurrency, Guard, Op, Precondition, Rejection, Row, RowState, StoreState, Token, Version,
+    Admission, CheckWords, Concurrency, Durations, Guard, Kind, Op, Precondition, Properties, Rejection, Row,
+    RowState, SampleLock, SampleStart, StoreCheck, StoreSample, StoreState, Token, Version,
+};
+
+/// An S3 object that lists the finished items. S3 rejects a write if the ETag has changed since
+/// the worker read it.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Duration of an upload. Default: "0s".
+    #[serde(default)]
+    upload_time: Option<Dur>,
+    /// Adds a unique value to each manifest, so that no two manifests have the same ETag. Default:
+    /// true.
+    #[serde(default)]
+    nonce: Option<bool>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str =
+        "An S3 object, written with If-Match. S3 answers 412 if its ETag has changed.";
+
+    fn build(&self) -> Kind {
+        Kind::S3Manifest(S3Manifest { nonce: self.nonce.unwrap_or(true), upload: or_zero(self.upload_time) })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::ReadsVersion.of(sample!(
+            "s3-manifest.sh",
+            Emulated,
+            Versions,
+            ReadProgress,
+            UniqueEtags
+        )))
+    }
+    fn durations(&self) -> Durations {
+        Durations {
+            write_time: self.upload_time.map(|time| (StoreKey::UPLOAD_TIME, time)),
+            ..Durations::default()
+        }
+    }
+    fn check(&self, check: &mut Check<'_>) {
+        check.delay("upload_time", self.upload_time);
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        if self.nonce == Some(false) {
+            let text = format!(
+                "Two versions of {name} with the same content have the same ETag, so a stale write can match."
+            );
+            all.push_mut(risk!(StoreKey::NONCE))
+                .remedy(RemedyKind::UniqueEtags, "true")
+                .cause(Sign::StaleAccepted, "gives equal manifests the same ETag")
+                .warning(Rule::EqualEtags, &text);
+        }
+    }
+    fn reset(&mut self, key: StoreKey) {
+        match key {
+            StoreKey::UPLOAD_TIME => self.upload_time = None,
+            StoreKey::NONCE => self.nonce = None,
+            _ => {}
+        }
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Etag,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::new("checks ETags", "checks the ETag", "old ETag"),
+    claimed: CLAIMED_ROW,
+    replays: None,
 };
 
 /// Rejects a write if the manifest has changed since the worker read it.
@@ -54,6 +133,9 @@ impl S3Manifest {
 }
 
 impl Guard for S3Manifest {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         match op {
             // A claim reads the manifest and replaces it with that ETag in one step.

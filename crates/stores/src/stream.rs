@@ -5,7 +5,42 @@
 //! retry is rejected because the first attempt has moved the tail. A writer without a reply must
 //! therefore read the stream before it writes again.
 
-use crate::{Admission, Guard, Key, Op, Put, Rejection, StoreState, Token, Version};
+use format::sample;
+
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Guard, Key, Kind, Op, Properties, Put, Rejection, SampleLock, SampleStart,
+    StoreCheck, StoreSample, StoreState, Token, Version,
+};
+
+/// An append-only log. Each batch names its expected offset, which must be the end of the log.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "An append-only log. Each write names the offset that it expects.";
+
+    fn build(&self) -> Kind {
+        Kind::Stream(Stream)
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::ReadsVersion.of(sample!("stream.sh", Mocked)))
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Offset,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: true,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::new("checks offsets", "checks the offset", "old offset"),
+    claimed: "appended its claim",
+    replays: None,
+};
 
 /// Rejects a batch whose expected offset is not the tail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,6 +57,9 @@ fn records(op: Op) -> u32 {
 }
 
 impl Guard for Stream {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         let tail = tail(state);
         let append = Admission::Accept {

@@ -5,13 +5,69 @@
 //! since the worker last read it, even if the worker holds the lock. No token is needed. A stale
 //! worker that reads the row again before it writes is accepted.
 
-use crate::{Admission, Guard, Op, Rejection, StoreState, Token, Version};
+use format::{Dur, StoreKey, sample};
+
+use crate::properties::CLAIMED_ROW;
+use crate::risks::{self, Risks};
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Durations, Guard, Kind, Op, Properties, Rejection, SampleLock, SampleStart,
+    StoreCheck, StoreSample, StoreState, Token, Version,
+};
+
+/// A row with a version: the store rejects a write if the row has changed since the worker read
+/// it.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Time between the check of a write and the write itself.
+    #[serde(default)]
+    check_gap: Option<Dur>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str = "A row with a version. Rejects a write based on an older version.";
+
+    fn build(&self) -> Kind {
+        Kind::VersionedRow(VersionedRow)
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        Some(SampleStart::ReadsVersion.of(sample!("versioned-row.sql", Run, Versions, ReadProgress)))
+    }
+    fn durations(&self) -> Durations {
+        Durations { check_gap: self.check_gap, ..Durations::default() }
+    }
+    fn risks(&self, name: &str, all: &mut Risks) {
+        risks::check_gap(name, self.check_gap, all);
+    }
+    fn reset(&mut self, key: StoreKey) {
+        if key == StoreKey::CHECK_GAP {
+            self.check_gap = None;
+        }
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Version,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: false,
+    fence_switch: None,
+    words: CheckWords::new("checks versions", "checks the version", "old version"),
+    claimed: CLAIMED_ROW,
+    replays: None,
+};
 
 /// Rejects a write if the row has changed since the worker read it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct VersionedRow;
 
 impl Guard for VersionedRow {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     fn admit(&self, state: &StoreState, op: Op) -> Admission {
         match op {
             // A claim reads and updates the row in one statement, so its version is always current.

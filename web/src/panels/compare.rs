@@ -1,6 +1,6 @@
 //! The list of runs to compare with, and the compared run beside the document's.
 
-use document::model::StoreKind;
+use document::model::FenceSwitch;
 use document::{LockKey, Owner, Path, Protection, ProtectionEffect, ValueChange};
 use leptos::prelude::*;
 use scenario::{Banner, Move};
@@ -88,7 +88,7 @@ fn option(path: &Path, value: &str) -> (String, String) {
         (None, "lab") => "lock: in one process's memory".to_owned(),
         (None, _) => format!("lock: {}", value.replace('-', " ")),
         (Some(store), _) => {
-            format!("{store}: fence {}", if value == StoreKind::Unfenced.name() { "off" } else { "on" })
+            format!("{store}: fence {}", if value == FenceSwitch::Off.kind().name() { "off" } else { "on" })
         }
     };
     (format!("{path}={value}"), name)

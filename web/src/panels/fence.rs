@@ -1,6 +1,6 @@
 //! Switch for the fence (token check) of the first store that supports one.
 
-use document::model::StoreKind;
+use document::model::FenceSwitch;
 use explore::PlaygroundGoal;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
@@ -24,7 +24,9 @@ pub(crate) fn FenceSwitch(
     });
     let is_there = move || switch.with(Option::is_some);
     let is_on = move || {
-        switch.with(|switch| switch.as_ref().is_some_and(|switch| switch.value == StoreKind::Unfenced.name()))
+        switch.with(|switch| {
+            switch.as_ref().is_some_and(|switch| switch.value == FenceSwitch::Off.kind().name())
+        })
     };
     let lacks_tokens = Memo::new(move |_| session.run.read().facts.lacks_tokens());
     let turn = move |_: MouseEvent| {

@@ -63,7 +63,7 @@ fn sections(ValidDocument { document, scenario, .. }: &ValidDocument, apart: &[S
     };
     section(Path::table(Owner::Lock, ""), scenario.lock.kind().name);
     for store in &scenario.store {
-        section(Path::table(Owner::Store, &store.name), store.kind.name());
+        section(Path::table(Owner::Store, &store.name), store.kind().name());
     }
     for worker in scenario.worker.iter().filter(|worker| original(&worker.name).is_none()) {
         section(Path::table(Owner::Worker, &worker.name), "");

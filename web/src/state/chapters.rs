@@ -2,7 +2,7 @@
 //! the goal that it names.
 
 use document::Document;
-use document::model::{Fault, Scenario, StoreKind};
+use document::model::{Fault, FenceSwitch, Scenario};
 use editor::{
     Lost, MadeMove, bring_back, has_only_written_fault, is_shown_by, next_move, replaced_fault, variant_of,
 };
@@ -305,7 +305,8 @@ fn stage(session: Session, chapter: &'static Chapter, variants: &[Variant]) -> O
     // The expectations of a variant without faults say nothing about the question.
     let answer =
         if variant.has_faults() { chapter.answer_of(name) } else { "Drag a fault onto a lane to find out." };
-    let is_fence_on = open.scenario.store.first().is_some_and(|store| store.kind != StoreKind::Unfenced);
+    let is_fence_on =
+        open.scenario.store.first().is_some_and(|store| !store.has_fence_switch(FenceSwitch::Off));
     Some(Stage {
         chapter,
         answer: is_confirmed.then_some(answer),

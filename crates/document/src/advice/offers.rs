@@ -3,7 +3,7 @@
 
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-use crate::model::{FaultKind, KINDS, StoreKind};
+use crate::model::{FaultKind, FenceSwitch, KINDS, StoreKind};
 use format::base::{Location, LockKey, Path, Problem, Problems, Segment, StoreKey};
 use format::syntax::value::Value;
 use format::values::duration::Dur;
@@ -117,7 +117,7 @@ impl Document {
     /// Returns the change that turns the fence of a store on or off, for the first store where that
     /// is possible.
     pub fn fence_switch(&self) -> Option<ValueChange> {
-        let (on, off) = (StoreKind::FencedRow.name(), StoreKind::Unfenced.name());
+        let (on, off) = (FenceSwitch::On.kind().name(), FenceSwitch::Off.kind().name());
         self.store_kinds_now().into_iter().find_map(|ValueChange { path, value }| {
             let other = if value == on { off } else { on };
             let can_switch = (value == on || value == off) && self.clone().switch(&path, other).is_ok();
@@ -127,7 +127,7 @@ impl Document {
 
     /// Returns the changes that turn the fence of each store on or off.
     pub fn fence_comparisons(&self) -> Vec<ValueChange> {
-        let kinds = [StoreKind::FencedRow, StoreKind::Unfenced].map(StoreKind::name);
+        let kinds = [FenceSwitch::On.kind(), FenceSwitch::Off.kind()].map(StoreKind::name);
         let stores = self.store_kinds_now().into_iter();
         let switches = stores.flat_map(|now| {
             let others = kinds.into_iter().filter(move |kind| now.value != *kind);

@@ -5,7 +5,7 @@ use kernel::Span;
 use crate::advice::remedies::{Remedy, RemedyKind, Role};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-use crate::model::{Fault, Scenario, Store, StoreKind};
+use crate::model::{Fault, FenceSwitch, Lock, Scenario, Store, StoreKind};
 use crate::text::possessive;
 use format::base::{LockKey, Path, StoreKey, WorkerKey};
 
@@ -71,8 +71,8 @@ fn turned_on(Remedy { kind, phrase, changes, .. }: Remedy) -> Protection {
 fn without_fence(store: &Store) -> Option<Protection> {
     let (phrase, path) =
         (format!("{} fence off", possessive(&store.name)), Path::store(&store.name, StoreKey::KIND));
-    (store.kind == StoreKind::FencedRow)
-        .then(|| Protection::new(phrase, Removes, path.into(), StoreKind::Unfenced.name()))
+    (store.has_fence_switch(FenceSwitch::On))
+        .then(|| Protection::new(phrase, Removes, path.into(), FenceSwitch::Off.kind().name()))
 }
 
 fn without_margin(scenario: &Scenario) -> Option<Protection> {

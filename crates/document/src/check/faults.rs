@@ -4,7 +4,9 @@ use kernel::{SimTime, Span};
 
 use super::Checker;
 use super::processes::ROLES;
-use crate::model::{After, At, ClaimMethod, Fault, Feature, Names, Store, StoreKind};
+use crate::model::{
+    After, At, ClaimMethod, Fault, Feature, Lock, Names, PLAIN_KINDS, Store, StoreKind, requires_tokens,
+};
 use format::base::limits::NTH_MAX;
 use format::base::{Location, hint};
 use format::values::anchor::{self, ProcessKind};
@@ -206,7 +208,7 @@ impl Checker<'_> {
         if matches!(name, "leader" | "follower") {
             return Some(ProcessKind::Server.words());
         }
-        let is_journal = |store: &Store| store.name == name && store.kind == StoreKind::Journal;
+        let is_journal = |store: &Store| store.name == name && store.properties().is_replicated;
         match self.processes.get(name)?.process_kind {
             ProcessKind::Store if self.raw.store.iter().any(is_journal) => Some(ProcessKind::Node.words()),
             process_kind @ (ProcessKind::Server | ProcessKind::Store | ProcessKind::Node) => {
@@ -222,7 +224,7 @@ impl Checker<'_> {
         let mut renewals = self.resolved.worker.iter().filter_map(|worker| worker.renew.as_ref());
         if self.raw.lock.connection().is_none()
             && !renewals.any(|renew| renew.on_disconnect.is_some() || renew.backoff.is_some())
-            && !stores.any(|store| store.claim == Some(ClaimMethod::RowLock))
+            && !stores.any(Store::is_bound_to_connection)
         {
             let message = "no lock and no claim in this scenario depends on a connection";
             let hint = "use the kind `partition`".to_owned();
@@ -273,13 +275,8 @@ impl Checker<'_> {
 
     fn fence_off(&mut self, location: Location, name: &str) {
         let store = self.raw.store.iter().find(|store| store.name == name);
-        let has_fence = |store: &Store| match store.kind {
-            StoreKind::FencedRow | StoreKind::Dynamodb => true,
-            StoreKind::Sql => !store.is_claimed_without_token(),
-            _ => false,
-        };
         match store {
-            Some(store) if !has_fence(store) => {
+            Some(store) if !requires_tokens(store) => {
                 self.report(location, format!("`{name}` has no fence to turn off"))
             }
             Some(_) | None => self.expect_process(location, name, ProcessKind::Store),

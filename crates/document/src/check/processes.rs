@@ -56,7 +56,7 @@ impl<'a> Processes<'a> {
                 host: store.host.as_deref(),
                 location,
             });
-            for (index, name) in store.journal_nodes().iter().enumerate() {
+            for (index, name) in store.settings.nodes().iter().enumerate() {
                 processes.push(Process {
                     name,
                     process_kind: ProcessKind::Node,

@@ -2,8 +2,7 @@
 
 use super::Checker;
 use super::names::lock_name_error;
-use crate::model::Feature;
-use crate::model::{Step, nested_steps, visit};
+use crate::model::{Feature, Step, nested_steps, visit};
 use format::base::limits::{
     EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
 };

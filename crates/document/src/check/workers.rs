@@ -5,8 +5,8 @@ use kernel::Span;
 
 use super::Checker;
 use crate::model::{
-    Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, Store, StoreKind, TimeoutAction, Wait,
-    WaitSupport, Worker, kinds_with, visit, written_store,
+    Backoff, DisconnectAction, Feature, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind,
+    TimeoutAction, Wait, WaitSupport, Worker, kinds_with, visit, written_store,
 };
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;
@@ -58,7 +58,7 @@ impl Checker<'_> {
         for (index, name) in stores.iter().enumerate() {
             let is_list = matches!(stores, Names::Several(_));
             let location = if is_list { location.item(index, None) } else { location.clone() };
-            let is_journal = |store: &Store| store.name == name && store.kind == StoreKind::Journal;
+            let is_journal = |store: &Store| store.name == name && store.properties().is_replicated;
             if self.raw.store.iter().any(is_journal) {
                 self.report(
                     location.clone(),
@@ -106,7 +106,7 @@ impl Checker<'_> {
         }
         let is_journal = |name: &str| {
             let mut stores = self.raw.store.iter();
-            stores.any(|store| store.name == name && store.kind == StoreKind::Journal)
+            stores.any(|store| store.name == name && store.properties().is_replicated)
         };
         let mut journal = None;
         visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {

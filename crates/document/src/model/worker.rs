@@ -1,15 +1,12 @@
 //! Workers and the settings of their client libraries.
 
-use super::Lock;
-use super::LostClaim;
-use super::{Anchor, Backoff, ClockKind, GiveUp, LossAction};
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 use std::borrow::Cow;
 
-use super::{Step, visit, written_store};
+use super::{Anchor, Backoff, ClockKind, GiveUp, Lock, LossAction, LostClaim, Step, visit, written_store};
 use crate::product::Preset;
 use format::values::duration::Dur;
 

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::{FixedBehavior, Product, includes};
 use crate::model::{
-    Client, Crash, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, StoreKind, requires_tokens,
+    AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
+    StoreCheck, StoreKind, requires_tokens,
 };
 use format::base::text::capitalised;
 
@@ -217,7 +218,7 @@ impl Client<'_> {
                 .timer(LockKey::TICK)
                 .is_some_and(|tick| self.stops_after().is_none_or(|stops| stops + tick > self.expires_after)),
             "regions" => self.lock.has_regions(),
-            "stream" => store.iter().any(|store| store.kind == StoreKind::Stream),
+            "stream" => store.iter().any(|store| store.properties().check == StoreCheck::Offset),
             _ => false,
         }
     }

@@ -1,6 +1,6 @@
 //! Resolves inherited settings of workers, and defaults that depend on other values.
 
-use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
+use crate::model::{Renew, Restart, Scenario, Worker};
 use crate::product::defaults;
 use format::base::{Finding, Location, WorkerKey, hint};
 
@@ -25,11 +25,8 @@ pub(crate) fn resolve(stated: Scenario) -> Result<Scenario, Vec<Finding>> {
         }
         scenario.worker.push(worker);
     }
-    for store in scenario.store.iter_mut().filter(|store| store.kind == StoreKind::Journal) {
-        let default_nodes = ['b', 'c'].map(|letter| format!("{}-{letter}", store.name));
-        store.nodes.get_or_insert_with(|| default_nodes.to_vec());
-    }
     for store in &mut scenario.store {
+        store.settings.resolve(&store.name);
         if store.is_in_database_of(&scenario.lock) && store.host.is_none() {
             store.host = scenario.lock.nodes().first().cloned();
         }

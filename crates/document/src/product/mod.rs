@@ -28,7 +28,6 @@ mod preset;
 mod settings;
 mod syntax;
 
-use crate::model::{Feature, Tokens};
 use kernel::Span;
 
 use self::defaults::{Defaults, OfLease, Target};
@@ -39,7 +38,7 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-use crate::model::{Client, FaultKind, Lock, Wait};
+use crate::model::{Client, FaultKind, Feature, Lock, Tokens, Wait};
 use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]

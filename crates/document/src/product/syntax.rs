@@ -1,9 +1,8 @@
 //! Settings in the unit and the syntax that a product takes.
 
-use super::Product;
 use kernel::Span;
 
-use super::{NamedRemedy, Setting, SettingValue};
+use super::{NamedRemedy, Product, Setting, SettingValue};
 use crate::model::Client;
 use format::base::text::length;
 use format::base::{Path, WorkerKey};

@@ -3,7 +3,6 @@
 //!
 //! - "The setting RetryPeriod: ..." is the name of the key in the real product.
 //! - "Default: "2s"" is the default.
-//! - "For `sql` and `kafka`." is the list of the kinds of store that have the key.
 
 use crate::advice::unused;
 use crate::model::{Network, Scenario, Store, Sweeper, Worker};
@@ -30,7 +29,13 @@ pub fn key_help(scenario: &Scenario, path: &str, key: &str) -> Option<KeyHelp> {
     let keys = match owner {
         Owner::Scenario => path.is_empty().then_some(Scenario::KEYS)?,
         Owner::Lock => scenario.lock.keys(),
-        Owner::Store => Store::KEYS,
+        Owner::Store => {
+            let store = scenario.store.iter().find(|store| is_at_path(&store.name));
+            if let Some((comment, is_used)) = store.and_then(|store| store.kind().help(key)) {
+                return Some(KeyHelp { is_unused: !is_used, ..KeyHelp::of(comment) });
+            }
+            Store::KEYS
+        }
         Owner::Worker => Worker::KEYS,
         Owner::Sweeper => Sweeper::KEYS,
         Owner::Network => Network::KEYS,
@@ -38,15 +43,11 @@ pub fn key_help(scenario: &Scenario, path: &str, key: &str) -> Option<KeyHelp> {
         Owner::Host => return None,
     };
     let comment = keys.iter().find(|(other, _)| *other == key)?.1;
-    if unused::is_unused(scenario, owner, key) {
-        return Some(KeyHelp { is_unused: true, ..KeyHelp::of(comment, None) });
-    }
-    let kind = scenario.store.iter().find(|store| owner == Owner::Store && is_at_path(&store.name));
-    Some(KeyHelp::of(comment, kind.map(|store| store.kind.name())))
+    Some(KeyHelp { is_unused: unused::is_unused(scenario, owner, key), ..KeyHelp::of(comment) })
 }
 
 impl KeyHelp {
-    fn of(comment: &'static str, kind: Option<&str>) -> Self {
+    fn of(comment: &'static str) -> Self {
         let (about, rest) = comment.split_once("Default: ").unwrap_or((comment, ""));
         let setting =
             about.strip_prefix("The setting ").and_then(|about| about.split([' ', ':', ',', '.']).next());
@@ -55,13 +56,11 @@ impl KeyHelp {
         let default = default.split(". ").next().unwrap_or_default().trim_end_matches('.');
         // A value in quotes can be followed by the case in which it applies.
         let default = default.strip_prefix('"').and_then(|value| value.strip_suffix('"')).unwrap_or(default);
-        let kinds = comment.rsplit_once("For `").map(|(_, kinds)| kinds);
         Self {
             setting,
-            about: about.split(" For `").next().unwrap_or_default().trim(),
+            about: about.trim(),
             default: Some(default).filter(|default| !default.is_empty()),
-            is_unused: kind
-                .is_some_and(|kind| kinds.is_some_and(|kinds| !kinds.split('`').any(|word| word == kind))),
+            is_unused: false,
         }
     }
 }
@@ -71,18 +70,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn comments_become_names_defaults_and_kinds() {
-        let help = |comment, kind| KeyHelp::of(comment, kind);
-        let deadline = help(
+    fn comments_become_names_and_defaults() {
+        let deadline = KeyHelp::of(
             "The setting RenewDeadline: time to keep trying. Default: two thirds of `ttl`, such as \"10s\".",
-            None,
         );
         assert_eq!(
             (deadline.setting, deadline.default),
             (Some("RenewDeadline"), Some("two thirds of `ttl`"))
         );
-        let nodes = help("Names. Default: \"5ms\". For `sql` and\n `kafka`.", Some("kafka"));
+        let nodes = KeyHelp::of("Names. Default: \"5ms\". For `sql`.");
         assert_eq!((nodes.setting, nodes.default, nodes.is_unused), (None, Some("5ms"), false));
-        assert!(help("Names. For `sql` and `kafka`.", Some("stream")).is_unused);
     }
 }

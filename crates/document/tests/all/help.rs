@@ -37,6 +37,8 @@ worker = [{ name = "A", program = [{ acquire = "job" }, { write = "data" }, { re
     for kind in StoreKind::ALL {
         if document.switch("store.data.kind", kind.name()).is_ok() {
             check(&document, "store.data");
+            let help = key_help(&document.scenario().unwrap(), "store.data", "transaction_time").unwrap();
+            assert_eq!(help.is_unused, !["sql", "dynamodb", "kafka"].contains(&kind.name()), "{kind:?}");
         }
     }
     for kind in FaultKind::ALL {

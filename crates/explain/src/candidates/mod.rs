@@ -5,7 +5,7 @@ mod signs;
 mod store_settings;
 mod worker_settings;
 
-use document::model::{Lock, Scenario, Store, Worker};
+use document::model::{Lock, Scenario, Store, StoreSettings, Worker};
 use judge::assessment::Finding;
 use judge::facts::{Block, ExpiredEntry};
 use judge::world::topology::{Group, Topology};
@@ -114,6 +114,7 @@ pub(super) enum Removal {
     /// Changes the worker with this index, or all workers.
     Worker(Option<usize>, fn(&mut Worker)),
     Store(usize, fn(&mut Store)),
+    StoreSetting(usize, fn(&mut StoreSettings)),
     Lock(fn(&mut Lock)),
     Scenario(fn(&mut Scenario)),
 }
@@ -136,6 +137,7 @@ impl Removal {
             Self::Worker(Some(index), change) => change(&mut scenario.worker[index]),
             Self::Worker(None, change) => scenario.worker.iter_mut().for_each(change),
             Self::Store(index, change) => change(&mut scenario.store[index]),
+            Self::StoreSetting(index, change) => change(&mut scenario.store[index].settings),
             Self::Lock(change) => change(&mut scenario.lock),
             Self::Scenario(change) => change(scenario),
         }

@@ -1,7 +1,7 @@
 //! Settings of stores and of the network as candidates for causes.
 
 use document::model::{Scenario, Store};
-use document::{Chance, Dur};
+use document::{Chance, Dur, StoreKey};
 use kernel::{SimTime, Span};
 
 use super::{Candidate, Cause, Explainer, NetworkSetting, Removal, StoreSetting};
@@ -12,44 +12,40 @@ const SLOW: Span = Span::from_millis(100);
 impl Explainer<'_> {
     pub(super) fn store_settings(&self, all: &mut Vec<Candidate>) {
         for (index, store) in self.scenario.store.iter().enumerate() {
-            let name = &store.name;
+            let (name, durations) = (&store.name, store.durations());
             let write = self.subject.write.filter(|write| self.name(write.store) == name && write.accepted);
             let expired = write.and_then(|write| self.facts.expired_before(write));
             let expiry = expired.map(|entry| (entry.at, StoreSetting::Expired(entry.clone())));
-            let lifetime = store.fence_ttl.map(|ttl| (self.subject.at, StoreSetting::FenceTtl(ttl.0)));
+            let lifetime = durations.fence_ttl.map(|ttl| (self.subject.at, StoreSetting::FenceTtl(ttl.0)));
             if let Some((at, setting)) = expiry.or(lifetime) {
                 let removal = Removal::Store(index, keep_entries);
                 all.push(Candidate::setting(at, Cause::Store(index, setting), expired.is_some(), removal));
             }
-            let mut add = |setting: Option<StoreSetting>, is_suspect, reset: fn(&mut Store)| {
+            let mut add = |setting: Option<StoreSetting>, is_suspect, removal| {
                 let at = if self.subject.write.is_some() { self.subject.at } else { SimTime::ZERO };
                 all.extend(setting.map(|setting| {
-                    Candidate::setting(
-                        at,
-                        Cause::Store(index, setting),
-                        is_suspect,
-                        Removal::Store(index, reset),
-                    )
+                    Candidate::setting(at, Cause::Store(index, setting), is_suspect, removal)
                 }));
             };
             for risk in store.risks() {
                 let is_suspect = risk.cause.as_ref().is_some_and(|(sign, _)| self.shows(*sign, Some(store)));
-                add(risk.cause.map(|(_, text)| StoreSetting::Risk(text)), is_suspect, risk.reset);
+                add(
+                    risk.cause.map(|(_, text)| StoreSetting::Risk(text)),
+                    is_suspect,
+                    Removal::StoreSetting(index, risk.reset),
+                );
             }
-            let latency =
-                [store.response_delay, store.upload_time, store.transaction_time, Some(store.disk_latency)];
+            let latency = [
+                durations.response_delay,
+                durations.write_time.map(|(_, time)| time),
+                Some(store.disk_latency),
+            ];
             let latency =
                 latency.into_iter().flatten().max().filter(|most| {
                     self.scenario.worker.iter().any(|worker| most.0 >= worker.store_timeout())
                 });
-            add(
-                latency.map(|most| StoreSetting::Latency(most.0)),
-                self.subject.original.is_some(),
-                |store| {
-                    (store.response_delay, store.upload_time, store.transaction_time) = (None, None, None);
-                    store.disk_latency = Dur::default();
-                },
-            );
+            let latency = latency.map(|most| StoreSetting::Latency(most.0));
+            add(latency, self.subject.original.is_some(), Removal::Store(index, answer_at_once));
         }
     }
 
@@ -91,9 +87,14 @@ impl Explainer<'_> {
 
 /// Makes a store keep its fence and its idempotency keys for longer than any run.
 fn keep_entries(store: &mut Store) {
-    store.fence_ttl = None;
-    if let Some(keys) = &mut store.idempotency {
-        keys.retention = Dur(Span::from_secs(10_000 * 3_600));
-        keys.in_progress_timeout = Some(keys.retention);
+    store.settings.reset(StoreKey::FENCE_TTL);
+    store.settings.reset(StoreKey::IDEMPOTENCY);
+}
+
+fn answer_at_once(store: &mut Store) {
+    if let Some((key, _)) = store.durations().write_time {
+        store.settings.reset(key);
     }
+    store.settings.reset(StoreKey::RESPONSE_DELAY);
+    store.disk_latency = Dur::default();
 }

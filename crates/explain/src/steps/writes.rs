@@ -2,7 +2,6 @@
 
 use judge::assessment::{Finding, LostUpdate, first_lost_update};
 use judge::facts::{Block, Incident, IncidentKind, Lease, Write, WriteKind};
-use stores::Kind;
 
 use super::{Event, Fact, Rank, Sending, StepSubject, Steps};
 use crate::explainer::Explainer;
@@ -227,11 +226,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns the claim with which a newer holder meant to keep a stale write out.
     pub(super) fn claim_before(&self, write: &Write) -> Option<&'a Write> {
-        let has_no_row = matches!(
-            self.topology.kind_of(write.store)?,
-            Kind::Unfenced(_) | Kind::ExternalApi(_) | Kind::SessionChecked(_)
-        );
-        if has_no_row || self.checks_nothing(write) {
+        if !self.topology.properties_of(write.store)?.claim_excludes || self.checks_nothing(write) {
             return None;
         }
         let since = self.subject.hold?.belief.from;

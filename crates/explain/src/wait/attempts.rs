@@ -1,8 +1,7 @@
 //! Reads from a waiter's messages what it waits for while nothing else keeps it out.
 
 use actors::types::{Msg, SimTypes};
-use document::model::Wait;
-use document::model::{Expiry, Feature};
+use document::model::{Expiry, Feature, Wait};
 use judge::assessment::Assessor;
 use judge::facts::{Clocks, IncidentKind};
 use judge::verdict::{Activity, Period};

@@ -171,7 +171,7 @@ pub(super) fn fault_name(topology: &Topology, facts: &Facts, id: FaultId) -> Phr
 /// Returns the name of the key by which a store knows a repeated write.
 pub(crate) fn key_noun(scenario: &Scenario, store: &str) -> &'static str {
     let store = scenario.store.iter().find(|known| known.name == store);
-    let keys = store.and_then(|store| store.idempotency.as_ref());
+    let keys = store.and_then(|store| store.durations().idempotency);
     if keys.is_some_and(|keys| keys.never_expires()) { "unique key" } else { "idempotency key" }
 }
 

@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
-use document::model::{self, Idempotency, Lock, Reads, Scenario, Store, StoreKind};
+use document::model::{Lock, Reads, Scenario, Store};
 use document::text::singular;
 use judge::assessment::Assessor;
 use judge::facts::{Facts, Write, WriteKind};
 use judge::verdict::unfinished_jobs;
 use judge::world::topology::{Group, Topology};
 use kernel::ProcessId;
-use stores::{ClaimMethod, Kind};
+use stores::Kind;
+pub use stores::{CheckWords, StoreCheck as Check};
 
 use super::sentence::Phrase;
 use crate::words::effects::repeats;
@@ -55,106 +56,20 @@ pub struct StoreTerms {
     has_work_left: bool,
 }
 
-/// Words for what a store checks, as it is set up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct CheckWords {
-    /// Caption of the store's lane: "checks versions".
-    pub caption: &'static str,
-    /// Action of the store on each write: "checks the version".
-    pub action: &'static str,
-    /// Why the store turns a write away: "old version".
-    pub refusal: &'static str,
-}
-
-impl CheckWords {
-    fn of(store: &Store, check: Check, lock: &Lock) -> Self {
-        let has_unique_key = store.claim == Some(model::ClaimMethod::UniqueKey)
-            || store.idempotency.as_ref().is_some_and(Idempotency::never_expires);
-        let [caption, action, refusal] = match (check, lock) {
-            _ if has_unique_key => ["unique key", "checks the unique key", "key exists"],
-            _ if store.claim == Some(model::ClaimMethod::RowLock) => {
-                ["row lock", "lets one transaction lock the row", "no transaction"]
-            }
-            _ if store.kind == StoreKind::IdGenerator && check == Check::Nothing => ["no check", "", ""],
-            (Check::Nothing, _) => ["no fence", "", ""],
-            (Check::Token, _) => ["checks tokens", "checks the token", "no token"],
-            (Check::Version, _) => ["checks versions", "checks the version", "old version"],
-            (Check::Etag, _) => ["checks ETags", "checks the ETag", "old ETag"],
-            (Check::Offset, _) => ["checks offsets", "checks the offset", "old offset"],
-            (Check::Epoch, _) => ["checks epochs", "checks the epoch", "old epoch"],
-            (Check::IdempotencyKey, _) => {
-                ["checks idempotency keys", "checks the idempotency key", "key known"]
-            }
-            (Check::Grant, lock) if lock.connection().is_some() => {
-                ["same database", "written on the lock's connection", "connection closed"]
-            }
-            (Check::Grant, lock) if lock.is_database() => {
-                ["same database", "checks the lease row", "lease is over"]
-            }
-            (Check::Grant, _) => ["checks grants", "asks the lock service", "no grant"],
-            (Check::Reservation, _) => ["checks reservations", "checks the reservation", "reserved"],
-            (Check::Timestamp, _) => ["checks timestamps", "checks the timestamp", "old timestamp"],
-            (Check::Claim, _) => ["checks claims", "accepts one claim of the row", "row is taken"],
-        };
-        Self { caption, action, refusal }
+/// Returns the words for what a store checks. A store in the lock's database takes them from the lock.
+fn check_words(store: &Store, lock: &Lock) -> CheckWords {
+    if store.durations().idempotency.is_some_and(|keys| keys.never_expires()) {
+        return CheckWords::UNIQUE_KEY;
     }
-}
-
-/// Value by which a store decides whether it accepts a write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Check {
-    Nothing,
-    Token,
-    Version,
-    Etag,
-    Offset,
-    Epoch,
-    IdempotencyKey,
-    /// The lock service's answer whether the writer's grant exists.
-    Grant,
-    Reservation,
-    Timestamp,
-    /// The claim of a row in SQL, without a token.
-    Claim,
-}
-
-impl Check {
-    /// Returns the value's name, such as "ETag".
-    pub const fn noun(self) -> &'static str {
-        match self {
-            Self::Nothing => "nothing",
-            Self::Token => "token",
-            Self::Version => "version",
-            Self::Etag => "ETag",
-            Self::Offset => "offset",
-            Self::Epoch => "epoch",
-            Self::IdempotencyKey => "idempotency key",
-            Self::Grant => "grant",
-            Self::Reservation => "reservation",
-            Self::Timestamp => "timestamp",
-            Self::Claim => "claim",
+    let properties = store.properties();
+    let [caption, action, refusal] = match properties.check {
+        Check::Grant if lock.connection().is_some() => {
+            ["same database", "written on the lock's connection", "connection closed"]
         }
-    }
-
-    pub fn of(store: ProcessId, topology: &Topology) -> Self {
-        match topology.kind_of(store) {
-            _ if topology.checks_nothing(store) => Self::Nothing,
-            None | Some(Kind::Unfenced(_)) => Self::Nothing,
-            Some(Kind::Sql(sql)) if sql.claim_method != ClaimMethod::Fence => Self::Claim,
-            Some(Kind::FencedRow(_) | Kind::Dynamodb(_) | Kind::Sql(_)) => Self::Token,
-            Some(Kind::VersionedRow(_)) => Self::Version,
-            Some(Kind::S3Manifest(_)) => Self::Etag,
-            Some(Kind::Stream(_)) => Self::Offset,
-            Some(Kind::Kafka(_) | Kind::Journal(_)) => Self::Epoch,
-            Some(Kind::ExternalApi(_)) => Self::IdempotencyKey,
-            Some(Kind::SessionChecked(_)) => Self::Grant,
-            Some(Kind::Reservation(_)) => Self::Reservation,
-            Some(Kind::IdGenerator(ids)) if ids.persists_timestamp => Self::Timestamp,
-            Some(Kind::IdGenerator(_)) => Self::Nothing,
-        }
-    }
+        Check::Grant if lock.is_database() => ["same database", "checks the lease row", "lease is over"],
+        _ => return properties.words,
+    };
+    CheckWords { caption, action, refusal }
 }
 
 impl StoreTerms {
@@ -230,13 +145,13 @@ impl Terms {
             let words = effect_words(scenario, topology, *process);
             let (noun, verb) = (words.many.to_owned(), words.done.to_owned());
             let repeats = repeats(scenario, topology, facts, &[*process]);
-            let (check, are_given) = (Check::of(*process, topology), words.are_given);
+            let (check, are_given) = (topology.check_of(*process), words.are_given);
             let nothing_yet = if are_given {
                 format!("no {} {verb} yet", singular(&noun))
             } else {
                 "nothing written yet".to_owned()
             };
-            let words = CheckWords::of(store, check, &scenario.lock);
+            let words = check_words(store, &scenario.lock);
             let has_effects = |write: &Write| {
                 write.store == *process && matches!(write.kind, WriteKind::Item { effects: 1.., .. })
             };
@@ -251,13 +166,13 @@ impl Terms {
                 nothing_yet,
                 are_given,
                 adds_effects: !is_updated && facts.writes.iter().any(has_effects),
-                repeats_by_item: store.kind != StoreKind::IdGenerator,
+                repeats_by_item: !store.properties().makes_ids,
                 never_written: Vec::new(),
                 has_work_left: false,
             }
         };
-        let uses_tokens = |store: &Store| match store.kind {
-            StoreKind::SessionChecked => scenario.lock.connection().is_none(),
+        let uses_tokens = |store: &Store| match store.properties().check {
+            Check::Grant => scenario.lock.connection().is_none(),
             _ => store.checks_nothing() || document::lint::requires_tokens(store),
         };
         let service = service(scenario);

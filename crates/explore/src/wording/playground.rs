@@ -152,7 +152,7 @@ impl Attempt {
         }
         let mut sentences = Vec::new();
         for store in self.document.scenario().iter().flat_map(|scenario| &scenario.store) {
-            if let Some(keys) = store.idempotency.as_ref().filter(|keys| !keys.never_expires()) {
+            if let Some(keys) = store.durations().idempotency.filter(|keys| !keys.never_expires()) {
                 let (name, retention) = (&store.name, rounded_length(keys.retention.0));
                 sentences.push(format!("{name} forgets a key after {retention}. A request that is later than that is a second charge."));
             }

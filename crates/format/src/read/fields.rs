@@ -2,9 +2,15 @@
 
 use kernel::Map;
 
-use super::{PathRef, Read, Reader};
+use super::{Part, PathRef, Read, Reader};
 use crate::base::{Defect, Finding, key_hint};
 use crate::syntax::value::{Table, Value, name_of};
+
+/// A field with `#[serde(flatten)]`: its keys are in the table of the struct that contains it.
+pub trait Flatten {
+    fn keys() -> &'static [&'static str];
+    fn read(fields: &mut Fields<'_>) -> Self;
+}
 
 /// Fields of a struct, read from the entries of a table.
 pub struct Fields<'r> {
@@ -18,6 +24,9 @@ impl<'r> Fields<'r> {
     /// Reports all keys of the table that are not in `keys`.
     pub(super) fn new(parent: &'r Reader<'_>, keys: &[&'static str]) -> Self {
         let table = parent.table();
+        if parent.part.is_some() {
+            return Self { parent, table, is_incomplete: false };
+        }
         parent.diagnostics.at(&parent.path, |wanted| wanted.keys = keys.to_vec());
         for (key, value) in table.into_iter().flat_map(Table::iter) {
             // Editors find the JSON Schema with this key.
@@ -51,8 +60,21 @@ impl<'r> Fields<'r> {
             }
         }
     }
+    /// Returns true if the table has a key.
+    pub fn has(&self, key: &str) -> bool {
+        self.value(key).is_some()
+    }
+    /// Returns a reader for a struct whose keys are among those of this table. It reads all of them, or `only` one.
+    pub fn part(&self, only: Option<&'static str>) -> Reader<'r> {
+        let Reader { value, path, diagnostics, .. } = *self.parent;
+        let part = Some(only.map_or(Part::OwnKeys, Part::Only));
+        Reader { part, ..Reader::new(self.table.and(value), path, diagnostics) }
+    }
     fn value(&self, key: &str) -> Option<&'r Value> {
-        self.table?.get(key)
+        match self.parent.part {
+            Some(Part::Only(only)) if only != key => None,
+            _ => self.table?.get(key),
+        }
     }
     fn check_required(&mut self, key: &'static str, is_missing: bool, is_invalid: bool) {
         if self.is_incomplete || !(is_missing || is_invalid) {

@@ -12,7 +12,7 @@ mod values;
 use std::cell::{Cell, RefCell};
 
 pub use self::choice::STEP_OPTIONS;
-use self::fields::Fields;
+pub use self::fields::{Fields, Flatten};
 pub use self::values::{text, text_with};
 use crate::base::{Defect, Finding, Location, Segment};
 use crate::syntax::value::Value;
@@ -177,6 +177,13 @@ impl PathRef<'_> {
     }
 }
 
+/// The keys of a table that a type reads, if it shares the table with others.
+#[derive(Clone, Copy)]
+enum Part {
+    OwnKeys,
+    Only(&'static str),
+}
+
 /// Reader of one value.
 pub struct Reader<'r> {
     /// `None` inside an invalid value, whose problem has been reported: all nested values are
@@ -185,6 +192,8 @@ pub struct Reader<'r> {
     path: PathRef<'r>,
     /// Key of the table that has been read already.
     tag_key: Option<&'static str>,
+    /// Set if another reader has checked the keys of the table, and only some of them are to be read.
+    part: Option<Part>,
     /// Set if the value is invalid, so that its key counts as missing.
     invalid: Cell<bool>,
     diagnostics: &'r Diagnostics,
@@ -192,7 +201,7 @@ pub struct Reader<'r> {
 
 impl<'r> Reader<'r> {
     fn new(value: Option<&'r Value>, path: PathRef<'r>, diagnostics: &'r Diagnostics) -> Self {
-        Self { value, path, tag_key: None, invalid: Cell::new(false), diagnostics }
+        Self { value, path, tag_key: None, part: None, invalid: Cell::new(false), diagnostics }
     }
     /// Marks the value as invalid and reports the problem.
     fn report(&self, message: impl Into<String>, hint: Option<String>) {

@@ -3,7 +3,7 @@
 //! Of two writes that are based on the same version, such a store accepts the first and rejects the second, whichever worker
 //! has the lock. Nothing is lost or repeated, provided that both workers have read that version before their work.
 
-use document::model::{Step, Store, StoreKind};
+use document::model::{Step, Store, StoreCheck};
 use kernel::{RecordId, SimTime, Span};
 
 use super::Assessor;
@@ -146,9 +146,9 @@ impl<'a> Assessor<'a> {
 }
 
 fn checks_version_atomically(store: &Store) -> bool {
-    use StoreKind::{Journal, Kafka, S3Manifest, Stream, VersionedRow};
-    matches!(store.kind, VersionedRow | S3Manifest | Stream | Journal | Kafka)
-        && store.check_gap.is_none_or(|gap| gap.0 == Span::ZERO)
+    let check = store.properties().check;
+    (check.is_read_first() || check == StoreCheck::Epoch)
+        && store.durations().check_gap.is_none_or(|gap| gap.0 == Span::ZERO)
 }
 
 /// Follows a program from one write to a store to the next, to see if it takes the version before or after the work.

@@ -312,7 +312,8 @@ impl Assessor<'_> {
         let (network, zero) = (&self.scenario.network, Span::ZERO);
         let links = network.link.iter().flat_map(|link| [link.delay, link.jitter]);
         let stores = self.scenario.store.iter().flat_map(|store| {
-            [store.check_gap, store.transaction_time, store.upload_time, Some(store.disk_latency)]
+            let own = store.durations();
+            [own.check_gap, own.write_time.map(|(_, time)| time), Some(store.disk_latency)]
         });
         let settings = links.chain(stores).chain([network.delay, Some(network.jitter)]).flatten();
         // A store can ask the lock service, which asks its replicas. The constant covers the defaults.
@@ -400,7 +401,7 @@ impl Assessor<'_> {
     fn is_shut_out(&self, hold: &Hold<'_>) -> bool {
         let Activity { facts, topology, .. } = &self.activity;
         let mut jobs = topology.jobs.iter().filter(|job| job.worker == hold.belief.worker);
-        self.scenario.store.iter().all(|store| store.fence_ttl.is_none())
+        self.scenario.store.iter().all(|store| store.durations().fence_ttl.is_none())
             && jobs.all(|job| {
                 let last =
                     facts.writes.iter().rfind(|write| (write.worker, write.store) == (job.worker, job.store));

@@ -2,8 +2,6 @@
 //!
 //! No lock and no fence stops such a write, because both writes can have the same grant and the same token.
 
-use stores::Kind;
-
 use super::{Facts, IncidentKind, Write, WriteKind};
 use crate::world::topology::Topology;
 
@@ -44,7 +42,7 @@ impl Facts {
     /// Returns the later write of the same worker whose value this one has replaced.
     pub fn newer_own_value(&self, write: &Write, topology: &Topology) -> Option<&Write> {
         let item = write.stored_value()?;
-        let is_journal = matches!(topology.kind_of(write.store), Some(Kind::Journal(_)));
+        let is_journal = topology.properties_of(write.store).is_some_and(|store| store.is_replicated);
         if is_journal || topology.only_appends(write.store) {
             return None;
         }

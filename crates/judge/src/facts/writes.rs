@@ -1,7 +1,7 @@
 //! Writes as the stores decided them, and the state of the rows.
 
 use kernel::{ProcessId, RecordId, SimTime, Span};
-use stores::{Item, Kind, RowState};
+use stores::{Concurrency, Item, RowState};
 
 use super::Facts;
 use crate::world::topology::Topology;
@@ -166,13 +166,13 @@ impl Facts {
     /// Returns true if an entry was the marker of a call in progress, and not its result. An API whose calls take time
     /// stores the marker just before it accepts the call.
     pub fn is_marker(&self, entry: &ExpiredEntry, topology: &Topology) -> bool {
-        let (EntryKind::IdempotencyKey(item), Some(Kind::ExternalApi(api))) =
-            (entry.kind, topology.kind_of(entry.store))
+        let (EntryKind::IdempotencyKey(item), Some(Concurrency::Call(time))) =
+            (entry.kind, topology.kind_of(entry.store).and_then(|kind| kind.guard().concurrency()))
         else {
             return false;
         };
         let call = self.write_of_item(entry.store, item, entry.replaced);
-        api.call > Span::ZERO && call.is_some_and(|call| self.writes[call].record > entry.record)
+        time > Span::ZERO && call.is_some_and(|call| self.writes[call].record > entry.record)
     }
 }
 

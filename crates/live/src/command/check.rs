@@ -2,8 +2,8 @@
 
 use document::limits::EFFECTS_MAX;
 use document::model::{
-    Crash, Delay, Equal, Failover, FailureMode, Fault, Lock, Names, PacketLoss, Partition, PausePoint,
-    Scenario, Step, StoreKind,
+    AdvisoryScope, Crash, Delay, Equal, Failover, FailureMode, Fault, FenceSwitch, Lock, Names, PacketLoss,
+    Partition, PausePoint, Pooler, Scenario, Step, StoreKind, Timestamps,
 };
 use locks::postgres_advisory::{AdvisoryScope, Pooler};
 use locks::postgres_row::Timestamps;
@@ -18,16 +18,20 @@ pub(crate) fn obstacles(scenario: &Scenario) -> Vec<String> {
     lock(&scenario.lock, &mut found);
     for store in &scenario.store {
         let path = format!("store.{}", store.name);
-        if !matches!(store.kind, StoreKind::Unfenced | StoreKind::FencedRow | StoreKind::VersionedRow) {
+        if !matches!(store.kind(), StoreKind::Unfenced | StoreKind::FencedRow | StoreKind::VersionedRow) {
             found.push(format!(
                 "{path}.kind: \"{}\" is not supported; use --set {path}.kind=fenced-row, versioned-row or unfenced",
-                store.kind.name()
+                store.kind().name()
             ));
         }
+        let mut fenced = store.clone();
+        if store.has_fence_switch(FenceSwitch::Off) {
+            fenced.settings.turn_fence_on();
+        }
         let checks = [
-            ("fence_ttl", store.fence_ttl.is_some()),
-            ("check_gap", store.check_gap.is_some()),
-            ("equal_token", store.equal_token == Some(Equal::Rejected)),
+            ("fence_ttl", store.durations().fence_ttl.is_some()),
+            ("check_gap", store.durations().check_gap.is_some()),
+            ("equal_token", fenced.risks().iter().any(|risk| risk.key == "equal_token")),
         ];
         for (key, _) in checks.into_iter().filter(|(_, is_set)| *is_set) {
             found.push(format!(

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use document::model::{FaultKind, StoreKind};
+use document::model::{FaultKind, FenceSwitch};
 use document::text::{join_words, seconds};
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{Block, Ending, FaultTarget, IncidentKind, Lease, Write, WriteKind};
@@ -289,7 +289,7 @@ impl Evidence<'_> {
             .scenario
             .store
             .iter()
-            .any(|store| store.name == run.name(write.store) && store.kind == StoreKind::Unfenced);
+            .any(|store| store.name == run.name(write.store) && store.has_fence_switch(FenceSwitch::Off));
         if !self.is_command(write.worker)
             || !write.accepted
             || !is_item(write)

@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use kernel::Span;
 
-use super::ClaimRule;
 use super::table::UNLIMITED;
-use super::{Reply, Request};
+use super::{ClaimRule, Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
 use crate::{GrantId, Key, Token};
 

@@ -2,8 +2,7 @@
 
 use kernel::{Map, Mono, Now, ProcessId, Span};
 
-use super::ConsulToken;
-use super::{Behavior, GOSSIP, HOST_CONNECTIONS, NO_HOLDER, Reply, Request};
+use super::{Behavior, ConsulToken, GOSSIP, HOST_CONNECTIONS, NO_HOLDER, Reply, Request};
 use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};

@@ -14,8 +14,7 @@ pub use kind::Settings;
 use kernel::{Map, Mono, Now, ProcessId, Span, StartReason, Wall};
 
 use crate::claim::{ClaimTable, Reply, Request, next_token};
-use crate::kinds::Peer;
-use crate::kinds::{Describe, StateView};
+use crate::kinds::{Describe, Peer, StateView};
 use crate::regions::{Arrived, Item, Region};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Key, Note, Token};

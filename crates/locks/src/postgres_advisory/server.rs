@@ -3,8 +3,7 @@
 
 use kernel::{Keepalive, Map, Mono, Now, ProcessId, Span, StartReason};
 
-use super::AdvisoryScope;
-use super::{Pool, Reply, Request};
+use super::{AdvisoryScope, Pool, Reply, Request};
 use crate::kinds::{Describe, StateView};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{Freed, GrantId, Granted, Key, LeaseId, Note, database};

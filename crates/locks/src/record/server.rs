@@ -3,8 +3,7 @@
 use kernel::{Map, Mono, Now, ProcessId, StartReason};
 
 use super::{Put, Reply, Request, StoredRecord};
-use crate::kinds::Peer;
-use crate::kinds::{Describe, StateView};
+use crate::kinds::{Describe, Peer, StateView};
 use crate::regions::{Arrived, Item, Region};
 use crate::service::{Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};

@@ -3,8 +3,7 @@
 use kernel::{Map, Mono, Now, ProcessId, Span};
 use raft::LogId;
 
-use super::ZookeeperToken;
-use super::{Reply, Request};
+use super::{Reply, Request, ZookeeperToken};
 use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};

@@ -95,7 +95,10 @@ fn scenarios() -> Vec<(String, Scenario)> {
             scenario.lock,
             Lock::Etcd(_) | Lock::Redis(_) | Lock::PostgresRow(_) | Lock::Zookeeper(_)
         );
-        lock && scenario.store.iter().all(|store| is_simple(store.kind) && store.fence_ttl.is_none())
+        lock && scenario
+            .store
+            .iter()
+            .all(|store| is_simple(store.kind()) && store.durations().fence_ttl.is_none())
     });
     found
 }

@@ -25,12 +25,67 @@ mod node;
 
 use std::rc::Rc;
 
+use format::base::limits::JOURNAL_NODES_MAX;
+use format::check::Check;
 use kernel::ProcessId;
 
 pub use client::{Client, Outgoing};
 pub use node::{Node, NodeState, NodeTypes};
 
-use crate::{Admission, Guard, Op, Rejection, Row, StoreState, Token, Version};
+use crate::settings::KindSettings;
+use crate::{
+    Admission, CheckWords, Guard, Kind, Op, Properties, Rejection, Row, SampleLock, StoreCheck, StoreSample,
+    StoreState, Token, Version,
+};
+
+/// A replicated journal. Each node checks the writer's epoch, and an entry is accepted when a
+/// majority has it.
+#[derive(Clone, Debug, PartialEq, format::Read)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct Settings {
+    /// Names of the further journal nodes. The store itself is the first node. At most 8. Default:
+    /// ["NAME-b", "NAME-c"], where NAME is the name of the store.
+    #[serde(default)]
+    nodes: Option<Vec<String>>,
+}
+
+impl KindSettings for Settings {
+    const ABOUT: &'static str =
+        "A replicated journal. An entry counts when a majority of the nodes has accepted it.";
+
+    fn build(&self) -> Kind {
+        Kind::Journal(Journal { nodes: self.nodes().len() + 1 })
+    }
+    fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
+        None
+    }
+    fn check(&self, check: &mut Check<'_>) {
+        let count = self.nodes().len();
+        if count > JOURNAL_NODES_MAX {
+            let message = format!("{count} items are too many: the maximum is {JOURNAL_NODES_MAX}");
+            check.report("nodes", message);
+        }
+    }
+    fn nodes(&self) -> &[String] {
+        self.nodes.as_deref().unwrap_or_default()
+    }
+    fn resolve(&mut self, name: &str) {
+        self.nodes.get_or_insert_with(|| vec![format!("{name}-b"), format!("{name}-c")]);
+    }
+}
+
+const PROPERTIES: Properties = Properties {
+    check: StoreCheck::Epoch,
+    can_reject: true,
+    claim_excludes: true,
+    only_appends: false,
+    makes_ids: false,
+    is_replicated: true,
+    fence_switch: None,
+    words: CheckWords::EPOCH,
+    claimed: "raised the epoch",
+    replays: None,
+};
 
 /// Describes the writes to a journal. The nodes decide about them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -167,6 +222,9 @@ impl From<Note> for crate::Note {
 }
 
 impl Guard for Journal {
+    fn properties(&self) -> &'static Properties {
+        &PROPERTIES
+    }
     /// Never called for a write: the nodes decide.
     fn admit(&self, _shelf: &StoreState, _op: Op) -> Admission {
         Admission::ACCEPT

@@ -2,8 +2,8 @@
 
 use kernel::{Effect, Effects, Input, Mono, Now, ProcessId, Span, Wall};
 use stores::{
-    Answer, ClaimMethod, Dynamodb, ExternalApi, FencedRow, Idempotency, Item, Kafka, Kind, Msg, Op,
-    Precondition, S3Manifest, Sql, Store, StoreState, StoreTypes, Timer, Token, Version,
+    Answer, ClaimMethod, Dynamodb, ExternalApi, FencedRow, Item, Kafka, KeyTtls, Kind, Msg, Op, Precondition,
+    S3Manifest, Sql, Store, StoreState, StoreTypes, Timer, Token, Version,
 };
 
 const A: ProcessId = ProcessId(1);
@@ -95,7 +95,8 @@ fn write(token: u64, version: u32, number: u32) -> Op {
 #[test]
 fn a_row_lock_makes_a_late_write_wait_and_then_see_the_new_fence() {
     let fence = FencedRow::default();
-    let sql = Sql { claim_method: ClaimMethod::Fence, fence, transaction: Span::from_millis(200) };
+    let sql =
+        Sql { claim_method: ClaimMethod::Fence, fence, transaction: Span::from_millis(200), idle: None };
     let mut harness = Harness::new(Kind::Sql(sql));
     harness.ask(0, A, raise(7));
     harness.ask(1_000, B, raise(12));
@@ -149,7 +150,7 @@ fn of_two_uploads_the_first_to_finish_wins_and_the_other_is_to_try_again() {
 }
 
 fn api(marker: Span) -> Kind {
-    let idempotency = Some(Idempotency { keep: Span::from_secs(60), marker });
+    let idempotency = Some(KeyTtls { keep: Span::from_secs(60), marker });
     Kind::ExternalApi(ExternalApi { idempotency, call: Span::from_secs(2) })
 }
 
@@ -251,8 +252,7 @@ fn item(number: u32, connection: u32) -> Op {
 }
 
 fn row_lock(idle: Option<Span>) -> Harness {
-    let claim_method = ClaimMethod::RowLock { idle };
-    Harness::new(Kind::Sql(Sql { claim_method, ..Sql::default() }))
+    Harness::new(Kind::Sql(Sql { claim_method: ClaimMethod::RowLock, idle, ..Sql::default() }))
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use document::Value;
 use document::model::{Client, Lock};
-use document::product::Preset;
-use document::product::Question;
+use document::product::{Preset, Question};
 use document::remedies::has_no_token;
 use kernel::{SimTime, Span};
 use locks::message_queue::LateAck;

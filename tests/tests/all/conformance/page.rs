@@ -157,10 +157,10 @@ fn differences(compared: &[Compared]) -> String {
 
 /// Each file of the tab *Code* works, or is listed with a reason.
 pub(crate) fn check_code(recordings: &[Recording]) {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../crates/scenario/code");
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../crates");
     let recorded = recordings.iter().find(|recording| recording.checks == "code").expect("recorded code");
-    for kind in ["lock", "store"] {
-        for path in fencepost_tests::folders::entries(folder.join(kind)).expect("the folder exists") {
+    for (kind, code) in [("lock", "scenario/code/lock"), ("store", "stores/code")] {
+        for path in fencepost_tests::folders::entries(folder.join(code)).expect("the folder exists") {
             let name = path.file_name().expect("a name");
             let file = format!("{kind}/{}", name.to_string_lossy());
             let is_listed = NOT_RUN.iter().any(|(_, files)| files.contains(&file.as_str()));

@@ -47,14 +47,11 @@ fn each_sample_says_if_it_was_run_and_where_it_differs() {
         }
     }
     let count = |folder| {
-        fencepost_tests::folders::entries(format!(
-            "{}/../crates/scenario/code/{folder}",
-            env!("CARGO_MANIFEST_DIR")
-        ))
-        .unwrap()
-        .len()
+        fencepost_tests::folders::entries(format!("{}/../crates/{folder}", env!("CARGO_MANIFEST_DIR")))
+            .unwrap()
+            .len()
     };
-    assert_eq!(files.len(), count("lock") + count("store"), "{files:?}");
+    assert_eq!(files.len(), count("scenario/code/lock") + count("stores/code"), "{files:?}");
     golden::check("sample-notes.txt", &out).unwrap_or_else(|difference| panic!("{difference}"));
 }
 

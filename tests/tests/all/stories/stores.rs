@@ -125,7 +125,7 @@ fn the_key_is_the_items_own_so_that_a_repeat_by_another_worker_charges_once() {
 fn every_kind_says_its_name() {
     for kind in KINDS {
         let run = ScenarioRun::billing(&[("store.billing.kind", kind)]);
-        assert_eq!(run.0.scenario.store[0].kind.name(), kind);
+        assert_eq!(run.0.scenario.store[0].kind().name(), kind);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Checks the readings of clocks, the votes and the reasons in banners and steps against the trace and other runs.
 
 use actors::types::Note;
-use document::model::{Lock, Reads, StoreKind};
+use document::model::{Lock, Reads};
 use fencepost_tests::cases;
 use kernel::{ProcessId, RecordKind, SimTime, Span};
 use scenario::facts::{DeadlineBy, Ending, Lease};
@@ -99,8 +99,7 @@ fn banner_claims(run: &Run, text: &str) -> Vec<(&'static str, bool)> {
     }
     if let Some((store, _)) = named(run, text, " {} does not check fencing tokens") {
         let mut scenario = run.scenario.clone();
-        scenario.store.iter_mut().find(|one| one.name == run.name(store)).unwrap().kind =
-            StoreKind::FencedRow;
+        scenario.store.iter_mut().find(|one| one.name == run.name(store)).unwrap().settings.turn_fence_on();
         let harm = |run: &Run| (run.verdict.duplicates, run.verdict.corrupting, run.verdict.stale_accepted);
         claims.push(("missing fence", harm(&simulate(&scenario)) < harm(run)));
     }

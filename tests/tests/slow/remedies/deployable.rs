@@ -58,7 +58,7 @@ fn a_remedy_fits_the_store() {
     let kind_after = |name: &str, kind| {
         let mut document = job.clone();
         document.rename_process("data", name).unwrap();
-        Some(applies(&document, kind)?.scenario().unwrap().store[0].kind)
+        Some(applies(&document, kind)?.scenario().unwrap().store[0].kind())
     };
     let kinds = |name| [Kind::Fence, Kind::Versions, Kind::UniqueKey].map(|kind| kind_after(name, kind));
     assert_eq!(
@@ -70,7 +70,14 @@ fn a_remedy_fits_the_store() {
     // A unique key would drop the second update.
     assert_eq!(applies(&new(Workload::ReadModifyWrite, "redis", PLAIN, &[]), Kind::UniqueKey), None);
     let fenced = new(Workload::Job, "postgres-row", "fencing", &[("store.data.fence_ttl", "1m")]);
-    let keys = applies(&fenced, Kind::UniqueKey).unwrap().scenario().unwrap().store.remove(0).idempotency;
+    let keys = applies(&fenced, Kind::UniqueKey)
+        .unwrap()
+        .scenario()
+        .unwrap()
+        .store
+        .remove(0)
+        .durations()
+        .idempotency;
     assert!(keys.unwrap().never_expires());
 }
 

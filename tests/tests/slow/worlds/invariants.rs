@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use actors::types::{Msg, Note, SimTypes};
-use document::model::Scenario;
-use document::model::{AdvisoryScope, ClaimMethod, Equal, EventKind, Lock, Pooler, Store, StoreKind};
+use document::model::{
+    AdvisoryScope, ClaimMethod, Equal, EventKind, Lock, Pooler, Scenario, Store, StoreKind,
+};
 use kernel::{Phase, ProcessId, Record, RecordId, RecordKind, SimTime};
 use scenario::Run;
 use scenario::facts::{Ending, Write, WriteKind};
@@ -143,19 +144,19 @@ fn fences(world: &RandomScenario, scenario: &Scenario, run: &Run) {
                 store.name
             );
         }
-        if world.disks_are_durable && store.fence_ttl.is_none() {
+        if world.disks_are_durable && store.durations().fence_ttl.is_none() {
             assert!(rows.map(|row| row.fence).is_sorted(), "{}: the fence decreased", store.name);
         }
         let decided = run.facts.writes.iter().filter(|write| write.store == process);
         for write in decided.filter(|write| write.kind != WriteKind::Requeue) {
-            match store.kind {
+            match store.kind() {
                 StoreKind::Unfenced | StoreKind::ExternalApi => {
                     assert!(write.accepted, "a store without a check rejects nothing");
                 }
                 StoreKind::Sql if store.is_claimed_without_token() => {
                     assert_eq!(write.fence, None, "{write:?}");
                     // Row locks serialize transactions, and a rollback discards all writes.
-                    assert!(store.claim != Some(ClaimMethod::RowLock) || write.duplicates == 0, "{write:?}");
+                    assert!(!store.is_bound_to_connection() || write.duplicates == 0, "{write:?}");
                 }
                 StoreKind::FencedRow | StoreKind::Sql | StoreKind::Dynamodb => compared(store, write),
                 _ => assert_eq!(write.fence, None, "{write:?}"),
@@ -167,12 +168,16 @@ fn fences(world: &RandomScenario, scenario: &Scenario, run: &Run) {
 /// Checks the result of comparing a token with the fence.
 fn compared(store: &Store, write: &Write) {
     let fence = write.fence.expect("the store has a fence");
-    let in_one_step = store.check_gap.is_none_or(|gap| gap.0 == kernel::Span::ZERO);
+    let in_one_step = store.durations().check_gap.is_none_or(|gap| gap.0 == kernel::Span::ZERO);
     match write.token {
         None => assert!(!write.accepted, "a fenced store rejects writes without a token"),
         Some(token) if token < fence => assert!(!write.accepted || !in_one_step, "{write:?}"),
         Some(token) if token > fence => assert!(write.accepted, "{write:?}"),
-        Some(_) => assert_eq!(write.accepted, store.equal_token != Some(Equal::Rejected), "{write:?}"),
+        Some(_) => assert_eq!(
+            write.accepted,
+            store.risks().iter().all(|risk| risk.key != "equal_token"),
+            "{write:?}"
+        ),
     }
 }
 

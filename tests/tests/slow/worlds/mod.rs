@@ -68,7 +68,7 @@ fn worlds_are_rich() {
         let scenario = scenario(world);
         let run = simulate(&scenario);
         let verdict = run.verdict;
-        kinds.extend(run.scenario.store.iter().map(|store| store.kind.name()));
+        kinds.extend(run.scenario.store.iter().map(|store| store.kind().name()));
         for incident in &run.facts.incidents {
             replays += u32::from(matches!(incident.what, IncidentKind::Replayed { .. }));
             put_offs += u32::from(matches!(incident.what, IncidentKind::PutOff { .. }));

@@ -101,7 +101,9 @@ fn is_corrupting(run: &Run, write: &Write) -> bool {
 /// Returns true if the store has idempotency keys, and applied the write only once.
 fn is_absorbed(run: &Run, write: &Write) -> bool {
     let store = run.scenario.store.iter().find(|store| store.name == run.name(write.store)).unwrap();
-    store.kind.name() == "external-api" && store.idempotency.is_some() && duplicates(run, write) == 0
+    store.kind().name() == "external-api"
+        && store.durations().idempotency.is_some()
+        && duplicates(run, write) == 0
 }
 
 /// Returns the workers that accessed the store before a write, with their grants.

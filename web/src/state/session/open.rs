@@ -17,7 +17,7 @@ use crate::ui::signal::SetIfChanged as _;
 
 /// Returns the names of the processes, and the kinds of the lock service and of the stores.
 fn kinds(scenario: &Scenario) -> Vec<String> {
-    let stores = scenario.store.iter().map(|store| format!("{} {}", store.name, store.kind.name()));
+    let stores = scenario.store.iter().map(|store| format!("{} {}", store.name, store.kind().name()));
     let workers = scenario.worker.iter().map(|worker| worker.name.clone());
     let nodes = scenario.lock.nodes().iter().cloned();
     stores.chain([scenario.lock.kind().name.to_string()]).chain(nodes).chain(workers).collect()

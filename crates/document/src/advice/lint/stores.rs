@@ -5,7 +5,8 @@ use kernel::Span;
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
 use crate::model::{
-    Client, FailureAction, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
+    Client, FailureAction, FenceSwitch, Lock, Step, Store, StoreCheck, StoreKind, Worker, nested_steps,
+    visit, written_store,
 };
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
@@ -27,7 +28,7 @@ impl<'a> Linter<'a> {
             }
             self.writes_without_lock(store, !holders.is_empty());
             self.find_risks(&Path::table(Owner::Store, &store.name), store.risks());
-            if store.kind == StoreKind::ExternalApi {
+            if store.kind().has_key(StoreKey::IDEMPOTENCY) {
                 self.idempotency(store);
             }
         }
@@ -41,8 +42,8 @@ impl<'a> Linter<'a> {
         let needs_versions = lacks_token || !can_have_fence(self.scenario, store);
         let fence: &[_] =
             if needs_versions { &[RemedyKind::Versions] } else { &[RemedyKind::Fence, RemedyKind::Counter] };
-        match store.kind {
-            StoreKind::Unfenced => {
+        match store.properties().check {
+            StoreCheck::Nothing if store.has_fence_switch(FenceSwitch::Off) => {
                 let Client { ttl, free_after, .. } = Client::of(self.scenario, holder);
                 let heartbeats = self.scenario.sweeper.iter().filter_map(|sweeper| sweeper.heartbeat);
                 let dead_after = heartbeats.map(|heartbeat| heartbeat.dead_after.0).min();
@@ -72,7 +73,7 @@ impl<'a> Linter<'a> {
                 let text = format!("{name} accepts every write. {event}");
                 self.find(Rule::UncheckedWrites, &kind, text, fence);
             }
-            StoreKind::SessionChecked if !self.scenario.lock.is_database() => {
+            StoreCheck::Grant if !self.scenario.lock.is_database() => {
                 let text = format!(
                     "{name} asks the lock service if {worker} holds the lock, and writes afterwards. If {worker} loses the lock in between, the write is accepted."
                 );
@@ -192,14 +193,14 @@ impl<'a> Linter<'a> {
 
     fn idempotency(&mut self, store: &Store) {
         let (name, path) = (&store.name, Path::store(&store.name, StoreKey::IDEMPOTENCY));
-        let Some(keys) = &store.idempotency else {
+        let Some(keys) = store.durations().idempotency else {
             let text = format!(
                 "{name} executes every request, so a repeated request and a request of an old holder take effect twice."
             );
             return self.find(Rule::NoIdempotencyKey, &path, text, &[RemedyKind::IdempotencyKeys]);
         };
-        let in_progress = keys.in_progress_timeout.map_or(Span::from_secs(60), |timeout| timeout.0);
-        let delay = store.response_delay.map_or(Span::ZERO, |delay| delay.0);
+        let in_progress = keys.in_progress();
+        let delay = store.durations().response_delay.map_or(Span::ZERO, |delay| delay.0);
         if delay >= in_progress {
             let path = Path::store(name, StoreKey::IDEMPOTENCY_IN_PROGRESS_TIMEOUT);
             let text = format!(

@@ -1,10 +1,12 @@
 //! Rules about the durations of leases, and the clocks that measure them.
 
-use crate::model::{ClockKind, Expiry, Feature};
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{Client, Fault, GiveUp, Store, StoreKind, Worker};
+use crate::model::{
+    Client, ClockKind, DynamodbLockClient, Expiry, Fault, Feature, GiveUp, Kubernetes, Lock, Store,
+    StoreKind, Takeover, Timestamps, Worker,
+};
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, WorkerKey};
 
@@ -41,9 +43,7 @@ impl Linter<'_> {
         if worker.client.is_some() && self.scenario.lock.is_queue() {
             return;
         }
-        let has_versions = |store: &Store| {
-            matches!(store.kind, StoreKind::VersionedRow | StoreKind::S3Manifest | StoreKind::Stream)
-        };
+        let has_versions = |store: &Store| store.properties().check.is_read_first();
         let mut stores =
             self.scenario.store.iter().filter(|store| self.writers(store).any(|of| of == worker)).peekable();
         if stores.peek().is_some() && stores.all(has_versions) {

@@ -1,18 +1,16 @@
 //! Creates a document from the description of a user's system. Its program has only the steps of the workload, and the
 //! one without which the store takes no write.
 
-use crate::model::Expiry;
 use std::fmt::Write as _;
 
 use kernel::Span;
 
 use super::fault::{IncidentFault, write_hang};
 use super::renewals::{give_up_after, stop_renewing_after_error};
-use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
-use super::{PERIOD, begins, check_job, no_token};
+use super::{Answer, Incident, LockChoice, PERIOD, STORES, StorePart, Workload, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
+use crate::model::{Client, Expiry, Lock, Scenario, StoreCheck, StoreKind, Timestamps, Wait};
 use crate::product::Preset;
 use format::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use format::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
@@ -435,8 +433,11 @@ impl System {
                 out.push_str("wait = \"skip\"\n");
             }
         }
-        let _ =
-            writeln!(out, "program = [\n  {},\n]", self.program(settings.store[0].kind, times).join(",\n  "));
+        let _ = writeln!(
+            out,
+            "program = [\n  {},\n]",
+            self.program(settings.store[0].properties().check, times).join(",\n  ")
+        );
         for (nth, name) in (0..).zip('B'..).take(self.worker_count() - 1) {
             let start = Dur(times.second_start + times.stagger.times(nth));
             let _ = writeln!(out, "\n[[worker]]\nname = \"{name}\"\nextends = \"A\"\nstart = \"{start}\"");
@@ -447,14 +448,14 @@ impl System {
         out
     }
 
-    fn program(&self, kind: StoreKind, times: &Times) -> Vec<String> {
+    fn program(&self, check: StoreCheck, times: &Times) -> Vec<String> {
         let (lock, store) = (self.workload.text().lock_name, self.store.part.name);
         let step = |verb: &str, object: &str| format!("{{ {verb} = \"{object}\" }}");
         let mut steps = vec![step("acquire", lock)];
-        let needs_version = matches!(kind, StoreKind::VersionedRow | StoreKind::S3Manifest);
-        if kind == StoreKind::Kafka {
+        if check == StoreCheck::Epoch {
             steps.push(step("claim", store));
-        } else if needs_version || !matches!(self.workload, Workload::ScheduledJob | Workload::QueueConsumer)
+        } else if check.is_read_first()
+            || !matches!(self.workload, Workload::ScheduledJob | Workload::QueueConsumer)
         {
             steps.push(step("read", store));
         }

@@ -4,7 +4,9 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::model::{ClaimMethod, Client, Fault, GiveUp, Idempotency, Scenario, Store, Sweeper, Wait};
+use crate::model::{
+    ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
+};
 use format::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use format::values::duration::Dur;
 
@@ -281,14 +283,12 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 /// Edits a duration of the stores or of their sweepers.
 pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (scenario, most) = (edits.scenario, longest(edits));
-    let of_store = |store: &Store| match (kind, &store.idempotency) {
-        (Kind::IdleTimeout, _) if store.claim == Some(ClaimMethod::RowLock) => {
-            Some(store.idle_timeout.map_or(scenario.duration.0, |now| now.0))
+    let of_store = |store: &Store| match (kind, store.durations().idempotency) {
+        (Kind::IdleTimeout, _) if store.is_bound_to_connection() => {
+            Some(store.durations().idle_timeout.map_or(scenario.duration.0, |now| now.0))
         }
         (Kind::LongerRetention, Some(keys)) => Some(keys.retention.0),
-        (Kind::LongerInProgress, Some(Idempotency { in_progress_timeout, .. })) => {
-            Some(in_progress_timeout.map_or(MINUTE, |now| now.0))
-        }
+        (Kind::LongerInProgress, Some(keys)) => Some(keys.in_progress()),
         _ => None,
     };
     let of_sweeper = |sweeper: &Sweeper| match kind {

@@ -4,7 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{Client, Scenario, StoreKind, Wait};
+use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
 use format::base::WorkerKey;
 use format::syntax::value::Value;
 
@@ -148,8 +148,7 @@ fn prepare_store(kind: Kind, scenario: &Scenario, name: &str, steps: &mut Vec<Va
     if acquire == Some(first) {
         return prepare_store(kind, scenario, name, nested(&mut steps[first])?);
     }
-    let has_fence =
-        !store.checks_nothing() && !matches!(store.kind, StoreKind::ExternalApi | StoreKind::SessionChecked);
+    let has_fence = store.properties().claim_excludes;
     match (kind, acquire) {
         (Kind::AcquireFirst, None) => {
             steps.insert(first, step("acquire", lock));

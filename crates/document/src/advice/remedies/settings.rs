@@ -6,7 +6,8 @@ use locks::Replicas;
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::model::{
-    Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreKind, TimeoutAction, Wait, Worker,
+    Client, FailureAction, Fault, Feature, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreCheck,
+    StoreKind, TimeoutAction, Wait, Worker,
 };
 use format::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use format::syntax::value::Value;
@@ -163,7 +164,9 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let scenario = edits.scenario;
     match kind {
         Kind::OwnIdentity => own_name(edits, WorkerKey::IDENTITY, |worker| worker.identity.as_ref()),
-        Kind::OwnAddress if scenario.store.iter().any(|store| store.kind == StoreKind::Reservation) => {
+        Kind::OwnAddress
+            if scenario.store.iter().any(|store| store.properties().check == StoreCheck::Reservation) =>
+        {
             own_name(edits, WorkerKey::ADDRESS, |worker| worker.address.as_ref().or(worker.host.as_ref()));
         }
         Kind::Renew | Kind::StopOnLoss | Kind::StopAtFirstError if scenario.lock.never_expires() => {

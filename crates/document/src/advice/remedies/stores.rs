@@ -2,7 +2,9 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{PutCondition, Scenario, Step, Store, StoreKind, Worker, visit};
+use crate::model::{
+    FenceSwitch, Lock, PutCondition, Scenario, Step, Store, StoreCheck, StoreKind, Worker, visit,
+};
 use format::base::limits::DURATION_MAX;
 use format::base::{Owner, Path, StoreKey, WorkerKey};
 use format::syntax::value::Value;
@@ -30,21 +32,20 @@ pub(in crate::advice) fn can_have_fence(scenario: &Scenario, store: &Store) -> b
 }
 
 pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
-    use StoreKind::{Dynamodb, ExternalApi, FencedRow, SessionChecked, Sql, Unfenced};
     let scenario = edits.scenario;
-    let is_plain = |store: &Store| matches!(store.kind, Unfenced | SessionChecked);
-    let is_row = |store: &Store| is_plain(store) || store.kind == FencedRow;
+    let is_plain = |store: &Store| {
+        store.has_fence_switch(FenceSwitch::Off) || store.properties().check == StoreCheck::Grant
+    };
+    let is_row = |store: &Store| is_plain(store) || store.has_fence_switch(FenceSwitch::On);
     match kind {
         Kind::IdempotencyKeys => edits.stores(StoreKey::IDEMPOTENCY, "{ retention = \"24h\" }", &|store| {
-            store.kind == ExternalApi && store.idempotency.is_none()
+            store.could_replay_with(StoreKey::IDEMPOTENCY)
         }),
         Kind::PutIfAbsent => edits.stores(StoreKey::PUT_CONDITION, "if-absent", &|store| {
-            store.kind == Dynamodb && store.put_condition != Some(PutCondition::IfAbsent)
+            store.could_replay_with(StoreKey::PUT_CONDITION)
         }),
         Kind::Fence => {
-            edits.stores(StoreKey::CLAIM, "fence", &|store| {
-                store.kind == Sql && store.is_claimed_without_token()
-            });
+            edits.stores(StoreKey::CLAIM, "fence", &Store::is_claimed_without_token);
             edits.stores(StoreKey::KIND, "fenced-row", &|store| {
                 is_plain(store) && can_have_fence(scenario, store)
             });
@@ -65,8 +66,8 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         Kind::CheckLeaseRow | Kind::WriteOnLockConnection if database_check(scenario) == Some(kind) => {
             let is_table = |store: &Store| Product::of(&store.name).is_none() && store.host.is_none();
-            edits.stores(StoreKey::KIND, SessionChecked.name(), &|store| {
-                store.kind == Unfenced && is_table(store)
+            edits.stores(StoreKey::KIND, "session-checked", &|store| {
+                store.has_fence_switch(FenceSwitch::Off) && is_table(store)
             });
         }
         _ => return None,
@@ -112,7 +113,7 @@ fn unique_key(edits: &mut Edits<'_>, store: &Store) {
         }
         edits.set(&path, &Value::Table(keys).to_string());
     }
-    edits.stores(StoreKey::KIND, StoreKind::ExternalApi.name(), &|other| other.name == store.name);
+    edits.stores(StoreKey::KIND, "external-api", &|other| other.name == store.name);
     let keys = Path::store(&store.name, StoreKey::IDEMPOTENCY);
     edits.set(&keys, &format!("{{ retention = \"{}\" }}", text(DURATION_MAX)));
 }
@@ -125,7 +126,7 @@ pub(super) fn words(
 ) -> Option<(&'static str, &'static str)> {
     let are_all = |product| stores.iter().all(|store| Product::of(store) == Some(product));
     let is_fenced =
-        |store: &Store| store.kind == StoreKind::FencedRow && stores.contains(&store.name.as_str());
+        |store: &Store| store.has_fence_switch(FenceSwitch::On) && stores.contains(&store.name.as_str());
     match kind {
         Kind::Versions if scenario.worker.iter().any(|worker| needs_retry(scenario, worker, stores)) => {
             Some((

@@ -4,10 +4,9 @@
 //! durations together, such as a late stop, are computed in `lint` and `remedies::durations`.
 
 mod lock;
-mod store;
 mod worker;
 
-use crate::model::{Lock, Scenario, Store, Worker};
+use crate::model::{Lock, Scenario, Worker};
 pub use format::advice::{Risk, Sign};
 
 impl Scenario {
@@ -19,12 +18,5 @@ impl Scenario {
     /// Returns the risky settings of one of the workers.
     pub fn worker_risks(&self, worker: &Worker) -> Vec<Risk<Worker>> {
         worker::risks(self, worker)
-    }
-}
-
-impl Store {
-    /// Returns the risky settings of the store.
-    pub fn risks(&self) -> Vec<Risk<Self>> {
-        store::risks(self)
     }
 }

@@ -1,13 +1,12 @@
 //! Risky settings of workers and their clients.
 
-use crate::model::Feature;
 use kernel::Span;
 
 use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
-    Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, LostClaim, Renew,
+    Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, Feature, GiveUp, LostClaim, Renew,
     Scenario, Worker,
 };
 use crate::text::{length, rounded_length};

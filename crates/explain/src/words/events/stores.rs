@@ -4,7 +4,7 @@ use document::model::EventKind;
 use document::text::possessive;
 use judge::facts::{Belief, EntryKind, IncidentKind, RowState, Sweep, SweepKind, Write, WriteKind};
 use kernel::ProcessId;
-use stores::Kind;
+use stores::FenceSwitch;
 
 use super::write_groups::{ItemParts, WriteGroups, is_bad};
 use super::{EventWriter, Tone};
@@ -90,7 +90,10 @@ impl EventWriter<'_> {
             (Some(_), Some(fence)) => {
                 format!("{name} claims the row at {store}; the fence stays at {fence}")
             }
-            (_, None) if matches!(self.topology.kind_of(write.store), Some(Kind::Unfenced(_))) => {
+            (_, None)
+                if self.topology.properties_of(write.store).and_then(|store| store.fence_switch)
+                    == Some(FenceSwitch::Off) =>
+            {
                 format!("{name} claims the row at {store}, which has no fence")
             }
             (_, None) | (None, _) => format!("{name} claims the row at {store}: {}", write.reason),
@@ -149,15 +152,14 @@ impl EventWriter<'_> {
         let name = self.name(write.worker);
         let item = self.item_name(write.store, &format!("{} {}", effect_words.item, item + 1));
         // The reason of a store that compares the value names it.
-        let kind = self.topology.kind_of(write.store);
-        let is_in_reason = !self.topology.checks_nothing(write.store)
-            && !matches!(kind, Some(Kind::Journal(_) | Kind::Unfenced(_)));
+        let properties = self.topology.properties_of(write.store);
+        let is_in_reason = properties.is_none_or(|store| !store.checks_nothing() && !store.is_replicated);
         let with = if is_in_reason || write.carried.is_empty() {
             String::new()
         } else {
             format!(" with {}", write.carried)
         };
-        let makes_ids = matches!(kind, Some(Kind::IdGenerator(_)));
+        let makes_ids = properties.is_some_and(|store| store.makes_ids);
         let what = match (write.stale, makes_ids) {
             (true, _) => format!("{} stale {item}{with} is accepted", possessive(name)),
             (false, true) => format!("{} {item}{with} repeats existing IDs", possessive(name)),
@@ -231,24 +233,11 @@ impl EventWriter<'_> {
         Some(match what {
             IncidentKind::Replayed { store, item, stale } => {
                 let effect_words = effect_words(self.scenario, self.topology, *store);
-                let how = match self.topology.kind_of(*store) {
-                    Some(Kind::Dynamodb(_)) => "finds its items and writes nothing",
-                    Some(Kind::Kafka(_)) => "knows its sequence number and appends nothing",
-                    Some(
-                        Kind::ExternalApi(_)
-                        | Kind::Unfenced(_)
-                        | Kind::FencedRow(_)
-                        | Kind::VersionedRow(_)
-                        | Kind::S3Manifest(_)
-                        | Kind::Stream(_)
-                        | Kind::IdGenerator(_)
-                        | Kind::Sql(_)
-                        | Kind::SessionChecked(_)
-                        | Kind::Journal(_)
-                        | Kind::Reservation(_),
-                    )
-                    | None => "returns the stored result",
-                };
+                let how = self
+                    .topology
+                    .properties_of(*store)
+                    .and_then(|store| store.replays)
+                    .unwrap_or("returns the stored result");
                 let stale = if *stale { "stale " } else { "" };
                 let (item, store) = (format!("{} {}", effect_words.item, item + 1), self.name(*store));
                 let text = format!(

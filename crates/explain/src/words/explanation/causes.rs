@@ -122,7 +122,7 @@ impl Narrator<'_> {
             StoreSetting::Risk(text) => Phrase::by(&store.name, text),
             StoreSetting::Expired(entry) => {
                 let what = self.run.facts.entry_noun(entry, self.run.topology);
-                let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
+                let key = if store.durations().fence_ttl.is_some() { " (fence_ttl)" } else { "" };
                 Phrase::of(&store.name, format!("{what} expired at {}{key}", instant(at)))
             }
             StoreSetting::FenceTtl(ttl) => {

@@ -4,7 +4,7 @@ use document::text::{count, possessive};
 use judge::assessment::overwrites_update;
 use judge::facts::{Incident, Write, WriteKind};
 use kernel::ProcessId;
-use stores::Kind;
+use stores::FenceSwitch;
 
 use super::Narrator;
 use crate::explainer::Explainer;
@@ -40,8 +40,7 @@ pub(super) fn total(run: &Explainer<'_>, group: &WriteGroup, own: ProcessId) -> 
 impl Narrator<'_> {
     pub(super) fn wrote(self, write: &Write) -> Phrase {
         let Explainer { scenario, topology, .. } = *self.run;
-        let has_no_row =
-            matches!(topology.kind_of(write.store), Some(Kind::ExternalApi(_) | Kind::Unfenced(_)));
+        let has_no_row = topology.properties_of(write.store).is_some_and(|store| !store.can_reject);
         let what = match (write.kind, effect_words(scenario, topology, write.store).item) {
             (WriteKind::Item { item, .. }, noun) if noun != "item" => format!("wrote {noun} {}", item + 1),
             (WriteKind::Raise, _) if has_no_row => "started the job".to_owned(),
@@ -62,14 +61,12 @@ impl Narrator<'_> {
             (Some(token), Some(_)) => return format!("claimed the row with token {token}"),
             _ => {}
         }
-        match self.run.topology.kind_of(claim.store) {
-            Some(Kind::IdGenerator(_)) => "took over the machine number",
-            Some(Kind::Kafka(_)) => "took over the transactional ID",
-            Some(Kind::Journal(_)) => "raised the epoch",
-            Some(Kind::Reservation(_)) => "reserved the disk",
-            Some(Kind::Stream(_)) => "appended its claim",
-            Some(Kind::FencedRow(_)) if claim.token.is_none() => "claimed the row without a token",
-            _ => "claimed and changed the row",
+        match self.run.topology.properties_of(claim.store) {
+            Some(store) if store.fence_switch == Some(FenceSwitch::On) && claim.token.is_none() => {
+                "claimed the row without a token"
+            }
+            Some(store) => store.claimed,
+            None => "claimed and changed the row",
         }
         .to_owned()
     }

@@ -7,8 +7,7 @@ use judge::facts::{Block, Ending, IncidentKind, Loss, StopCause};
 use judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, periods_of, unfinished_jobs};
 use kernel::{ProcessId, SimTime, Span};
 
-use super::VerdictWords;
-use super::assumed_text;
+use super::{VerdictWords, assumed_text};
 use crate::clock_use::renews;
 use crate::wait::Wait;
 use crate::words::phrases::{effect_words, instant, lock_name, lost_by_in_words, plural};

@@ -157,7 +157,7 @@ impl VerdictWords<'_, '_> {
         let (text, first) = (self.anomaly(Finding::UnlockedInOrder)?, self.unlocked_writes().next()?);
         let reason = self.unlocked_writes().find_map(|write| self.decisions_and_retry(write));
         let reason = reason.unwrap_or_else(|| {
-            let check = Check::of(first.store, self.activity.topology);
+            let check = self.activity.topology.check_of(first.store);
             format!("{} checked the {}", self.name(first.store), check.noun())
         });
         Some(format!("{text}, which overwrote nothing: {reason}"))

@@ -124,8 +124,10 @@ pub(crate) enum Lifetime<'a> {
 fn stated(scenario: &Scenario) -> Vec<Stated<'_>> {
     let mut all = Vec::new();
     for store in scenario.store.iter().filter(|store| !store.checks_nothing()) {
-        all.extend(store.fence_ttl.map(|ttl| Stated { of: Lifetime::Fence(&store.name), length: ttl.0 }));
-        let keys = store.idempotency.as_ref().filter(|keys| !keys.never_expires());
+        all.extend(
+            store.durations().fence_ttl.map(|ttl| Stated { of: Lifetime::Fence(&store.name), length: ttl.0 }),
+        );
+        let keys = store.durations().idempotency.filter(|keys| !keys.never_expires());
         all.extend(keys.map(|keys| Stated { of: Lifetime::Keys(&store.name), length: keys.retention.0 }));
     }
     if scenario.lock.connection().is_some() {

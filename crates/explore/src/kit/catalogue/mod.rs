@@ -10,7 +10,7 @@ mod starts;
 
 use document::Document;
 use document::limits::DELAY_MAX;
-use document::model::{Fault, FaultKind, StoreKind};
+use document::model::{Fault, FaultKind};
 use kernel::{ProcessId, Span};
 use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
@@ -232,7 +232,7 @@ fn jump_to_earlier_write(calm: &Run, worker: &Member) -> Option<i64> {
         let writer = scenario.worker.iter().find(|writer| writer.name == topology.name(write.worker))?;
         Some(write.sent.as_micros() as i64 + lengths::wall_offset(scenario, writer))
     };
-    let mut generators = scenario.store.iter().filter(|store| store.kind == StoreKind::IdGenerator);
+    let mut generators = scenario.store.iter().filter(|store| store.properties().makes_ids);
     generators.find_map(|store| {
         let makes_ids = |write: &&Write| {
             matches!(write.kind, WriteKind::Item { .. }) && topology.name(write.store) == store.name

@@ -1,7 +1,7 @@
 //! The row with the user's document as it is, without its faults.
 
 use document::lint::requires_tokens;
-use document::model::{Client, Scenario, StoreKind, Wait, Worker};
+use document::model::{Client, FenceSwitch, Lock, Scenario, StoreKind, Wait, Worker};
 use document::remedies::RemedyKind;
 use document::{Document, Dur, Path, Problems, StoreKey};
 
@@ -38,7 +38,7 @@ pub(super) fn row(document: &Document, setup: &LockSetup, fence: Option<bool>) -
 }
 
 fn switch_fence(document: &mut Document, stated: &Scenario, is_fenced: bool) -> Result<(), Problems> {
-    let kind = if is_fenced { StoreKind::FencedRow } else { StoreKind::Unfenced };
+    let kind = if is_fenced { FenceSwitch::On.kind() } else { FenceSwitch::Off.kind() };
     for store in stated.store.iter().filter(|store| requires_tokens(store) != is_fenced) {
         document.switch(&Path::store(&store.name, StoreKey::KIND), kind.name())?;
     }

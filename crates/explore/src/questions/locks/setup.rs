@@ -2,7 +2,9 @@
 
 use document::limits::HORIZON_MAX;
 use document::lint::requires_tokens;
-use document::model::{Client, FailureAction, Scenario, Step, Store, StoreKind, Worker, time_in};
+use document::model::{
+    Client, FailureAction, FenceSwitch, Scenario, Step, Store, StoreKind, Worker, time_in,
+};
 use document::{
     Document, Dur, NetworkKey, Owner, Path, Problem, Problems, ScenarioKey, Table, Value, WorkerKey,
 };
@@ -160,7 +162,7 @@ impl LockSetup {
         }
         self.program.begin_at(&store.name, lock, fence == Some(true));
         self.is_fenced &= is_fenced;
-        self.add_section(&store.name, if is_switched { kind(is_fenced) } else { store.kind }, kept);
+        self.add_section(&store.name, if is_switched { kind(is_fenced) } else { store.kind() }, kept);
     }
 
     fn add_section(&mut self, name: &str, kind: StoreKind, mut keys: Table) {
@@ -233,5 +235,5 @@ impl LockSetup {
 }
 
 const fn kind(is_fenced: bool) -> StoreKind {
-    if is_fenced { StoreKind::FencedRow } else { StoreKind::Unfenced }
+    if is_fenced { FenceSwitch::On.kind() } else { FenceSwitch::Off.kind() }
 }

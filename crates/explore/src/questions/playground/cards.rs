@@ -1,6 +1,6 @@
 //! The repairs that the playground offers as cards. Each is an ordinary change of the document.
 
-use document::model::{Client, Lock, Scenario, Step, StoreKind, visit};
+use document::model::{Client, FenceSwitch, Lock, Scenario, Step, visit};
 use document::{Document, Dur, LockKey, Path, Problem, StoreKey, Table, Value, WorkerKey};
 use kernel::Span;
 
@@ -34,10 +34,10 @@ impl RepairCard {
             Self::Check => steps.iter().any(|step| matches!(step, Step::Check(_))),
             Self::LongerLease => clients.any(|client| client.ttl > LEASE),
             Self::Renewals => clients.any(|client| client.renews),
-            Self::Fence => store.is_some_and(|store| store.kind == StoreKind::FencedRow),
+            Self::Fence => store.is_some_and(|store| store.has_fence_switch(FenceSwitch::On)),
             Self::RaiseFirst => steps.iter().any(|step| matches!(step, Step::Claim(_))),
             Self::Etcd => matches!(scenario.lock, Lock::Etcd(_)),
-            Self::IdempotencyKey => store.is_some_and(|store| store.idempotency.is_some()),
+            Self::IdempotencyKey => store.is_some_and(|store| store.durations().idempotency.is_some()),
         }
     }
 
@@ -62,8 +62,8 @@ impl RepairCard {
             (Self::Renewals, false) => {
                 set_for_workers(document, "renew", "{ automatic = false, give_up = 'never' }")
             }
-            (Self::Fence, true) => document.switch(&store_kind, StoreKind::FencedRow.name()),
-            (Self::Fence, false) => document.switch(&store_kind, StoreKind::Unfenced.name()),
+            (Self::Fence, true) => document.switch(&store_kind, FenceSwitch::On.kind().name()),
+            (Self::Fence, false) => document.switch(&store_kind, FenceSwitch::Off.kind().name()),
             (Self::RaiseFirst, true) => edit_programs(document, &|steps| rename(steps, "read", "claim")),
             (Self::RaiseFirst, false) => edit_programs(document, &|steps| rename(steps, "claim", "read")),
             (Self::Etcd, true) => document.switch(&Path::lock(LockKey::KIND), "etcd"),

@@ -120,7 +120,7 @@ impl PlaygroundGoal {
 
     /// Returns false if an edit has replaced the store that the goal is about.
     pub fn applies_to(&self, scenario: &Scenario) -> bool {
-        self.fixed_store().is_none_or(|kind| scenario.store.iter().all(|store| store.kind == kind))
+        self.fixed_store().is_none_or(|kind| scenario.store.iter().all(|store| store.kind() == kind))
     }
 
     fn fixed_store(&self) -> Option<StoreKind> {

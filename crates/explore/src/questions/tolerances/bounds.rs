@@ -1,8 +1,7 @@
 //! Conditions under which a figure holds for all phases and random waits. The crate's `README.md` has the
 //! arguments, and `tests/tests/slow/tolerances` compares them with random runs.
 
-use document::model::Feature;
-use document::model::{Anchor, Client, GiveUp, Shape, Wait};
+use document::model::{Anchor, Client, Feature, GiveUp, Shape, Wait};
 use kernel::Span;
 
 use super::Figure;

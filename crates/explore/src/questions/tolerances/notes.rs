@@ -1,7 +1,6 @@
 //! The sentences under a data sheet: what makes all its figures doubtful, and what it assumes.
 
-use document::model::Expiry;
-use document::model::{Client, Host, PatroniTimeouts, Wait};
+use document::model::{Client, Expiry, Host, PatroniTimeouts, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
 use document::{LockKey, Owner, Path};
 

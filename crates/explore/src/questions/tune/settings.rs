@@ -1,8 +1,7 @@
 //! The ranges of a product's settings, its rules for them, and their places in a document.
 
 use document::lint::{Finding, Rule};
-use document::model::Feature;
-use document::model::{GiveUp, Worker};
+use document::model::{Feature, GiveUp, Worker};
 use document::product::{self, Role, SettingValue, Snippet, key_text};
 use document::{Document, Dur, LockKey, Owner, Path, Problems, ValueChange};
 use kernel::Span;

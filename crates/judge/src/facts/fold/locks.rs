@@ -317,8 +317,7 @@ impl Fold<'_> {
     /// connection. A restart of the server then breaks no promise: it ends the grant and its use together.
     fn is_used_on_its_connection(&self, lease: &Lease) -> bool {
         let mut stores = self.topology.protects.iter().filter(|(_, lock)| *lock == lease.lock).peekable();
-        let checks_grants =
-            |store| matches!(self.topology.kind_of(store), Some(stores::Kind::SessionChecked(_)));
+        let checks_grants = |store| self.topology.check_of(store) == stores::StoreCheck::Grant;
         let is_of_connection = lease.deadlines.is_empty() && lease.token.is_none();
         is_of_connection && stores.peek().is_some() && stores.all(|(store, _)| checks_grants(*store))
     }

@@ -16,8 +16,7 @@ mod work;
 
 use ::locks::{GrantId, Key};
 use ::stores::Op;
-use document::model::Expiry;
-use document::model::{ClockKind, Scenario};
+use document::model::{ClockKind, Expiry, Scenario};
 use kernel::{
     FaultId, HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace,
 };

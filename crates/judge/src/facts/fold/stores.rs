@@ -148,8 +148,7 @@ impl Fold<'_> {
         let stale = self.is_stale(store, grant);
         let duplicates = if accepted { self.apply(store, decision.op) } else { 0 };
         let kind_of_store = self.topology.kind_of(store);
-        let has_keys =
-            matches!(kind_of_store, Some(stores::Kind::ExternalApi(api)) if api.idempotency.is_some());
+        let has_keys = self.topology.check_of(store) == stores::StoreCheck::IdempotencyKey;
         let corrupting = stale
             && accepted
             && (!has_keys || duplicates > 0)

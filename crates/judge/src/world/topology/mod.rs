@@ -8,6 +8,7 @@ mod workers;
 
 use std::rc::Rc;
 
+use ::stores::{Properties, StoreCheck};
 use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
 
 pub use self::faults::PlannedFault;
@@ -15,7 +16,7 @@ pub(crate) use self::faults::plan_fault;
 pub use self::network::usual_delay;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Scenario, Shape, Step, StoreKind};
+use document::model::{Lock, Scenario, Shape, Step, StoreKind};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -124,18 +125,21 @@ impl Topology {
         self.stores.iter().find(|(of, _)| *of == store).map(|(_, kind)| kind)
     }
 
+    /// Returns what a store can do; `None` for any other process.
+    pub fn properties_of(&self, store: ProcessId) -> Option<&'static Properties> {
+        self.kind_of(store).map(::stores::Kind::properties)
+    }
+    /// Returns the value by which a store decides about a write.
+    pub fn check_of(&self, store: ProcessId) -> StoreCheck {
+        self.properties_of(store).map_or(StoreCheck::Nothing, |store| store.check)
+    }
     /// Returns true if a write to a store cannot replace an earlier one.
     pub fn only_appends(&self, store: ProcessId) -> bool {
-        use ::stores::Kind;
-        matches!(self.kind_of(store), Some(Kind::IdGenerator(_) | Kind::Kafka(_) | Kind::Stream(_)))
+        self.properties_of(store).is_some_and(|store| store.only_appends)
     }
     /// Returns true if a store accepts every write.
     pub fn checks_nothing(&self, store: ProcessId) -> bool {
-        match self.kind_of(store) {
-            Some(::stores::Kind::Unfenced(_)) => true,
-            Some(::stores::Kind::ExternalApi(api)) => api.idempotency.is_none(),
-            _ => false,
-        }
+        self.properties_of(store).is_some_and(Properties::checks_nothing)
     }
 
     /// Returns the worker for which a sidecar holds locks, and any other process itself.
@@ -254,9 +258,9 @@ fn add_processes(scenario: &Scenario) -> Topology {
     }
     for store in &scenario.store {
         let process = topology.add(&store.name, store.host.as_deref(), Group::Stores);
-        topology.stores.push((process, stores::kind(store)));
-        if store.kind == StoreKind::Journal {
-            let others = store.journal_nodes().iter();
+        topology.stores.push((process, store.settings.build()));
+        if store.properties().is_replicated {
+            let others = store.settings.nodes().iter();
             let mut nodes = vec![process];
             nodes.extend(others.map(|node| topology.add(node, None, Group::Stores)));
             topology.journals.push((process, nodes.into()));

@@ -7,8 +7,7 @@ use std::rc::Rc;
 use anyhow::{Result, bail, ensure};
 use async_trait::async_trait;
 use locks::GrantId;
-use locks::postgres_advisory::Settings;
-use locks::postgres_advisory::{Reply, Request};
+use locks::postgres_advisory::{Reply, Request, Settings};
 use tokio_postgres::types::Type;
 use tokio_postgres::{Client, NoTls};
 

@@ -48,7 +48,7 @@ impl Log {
         script.push_str(include_str!("store.sql"));
         for store in &scenario.store {
             // Names have no quotes: the document was checked.
-            let (name, guard) = (&store.name, store.kind.name());
+            let (name, guard) = (&store.name, store.kind().name());
             let fence = if guard == "fenced-row" { "0" } else { "NULL" };
             script.push_str(&format!(
                 "INSERT INTO work$ (store, guard, fence) VALUES ('{name}', '{guard}', {fence});

@@ -1,14 +1,12 @@
 //! Describes a worker's effective settings as behaviours.
 
-use document::LockKey;
 use document::limits::DURATION_MAX;
-use document::model::Feature;
 use document::model::{
-    Anchor, Client, DisconnectAction, FailureAction, GiveUp, LossAction, Store, StoreKind, TimeoutAction,
-    Wait, WaitSupport,
+    Anchor, Client, DisconnectAction, FailureAction, Feature, GiveUp, LateAck, Lock, LossAction,
+    RedisRelease, Store, StoreCheck, StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
 };
 use document::product::{FixedBehavior, Question};
-use document::{Document, Dur};
+use document::{Document, Dur, LockKey};
 use explain::words::phrases::quantity;
 use kernel::Span;
 use locks::redis::RedisRelease;
@@ -371,10 +369,8 @@ impl Describer<'_> {
     }
 
     fn token(&self) -> Option<Behaviour> {
-        use StoreKind::{Dynamodb, FencedRow, SessionChecked, Sql};
         self.written_stores().find(|store| {
-            matches!(store.kind, FencedRow | Sql | Dynamodb | SessionChecked)
-                && !store.is_claimed_without_token()
+            matches!(store.properties().check, StoreCheck::Token | StoreCheck::Grant)
                 && !store.is_in_database_of(&self.client.lock)
         })?;
         let sends = self.client.worker.send_token != Some(false);
@@ -429,7 +425,7 @@ impl Describer<'_> {
             };
             return self.is_connection().then_some(second);
         }
-        let text = if store.check_gap.is_some_and(|gap| gap.0 > Span::ZERO) {
+        let text = if store.durations().check_gap.is_some_and(|gap| gap.0 > Span::ZERO) {
             "checks its lock in one statement, and writes in another"
         } else if self.is_connection() {
             "writes on the lock's own connection"
@@ -440,8 +436,7 @@ impl Describer<'_> {
     }
 
     fn after_rejection(&self) -> Option<Behaviour> {
-        self.written_stores()
-            .find(|store| !matches!(store.kind, StoreKind::Unfenced | StoreKind::ExternalApi))?;
+        self.written_stores().find(|store| store.properties().can_reject)?;
         let texts = [
             "stops after a rejected write",
             "starts again after a rejected write",

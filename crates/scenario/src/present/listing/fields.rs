@@ -1,7 +1,6 @@
 //! What a person can change in a line, and the steps that can follow it.
 
-use document::model::Feature;
-use document::model::{Scenario, Step};
+use document::model::{Feature, Scenario, Step};
 use document::{Dur, Table, Value};
 
 use super::Program;

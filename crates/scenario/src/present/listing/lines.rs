@@ -1,6 +1,8 @@
 //! Writes the steps of a worker as lines of pseudocode.
 
-use document::model::{FailureAction, Items, Scenario, Step, Store, StoreKind, Worker, Write};
+use document::model::{
+    FailureAction, Items, Lock, Scenario, Step, Store, StoreKind, Worker, Write, requires_tokens,
+};
 use document::text::{count, length, rounded_length};
 use explain::words::phrases::quantity;
 use kernel::Span;
@@ -125,11 +127,7 @@ impl Writer<'_> {
     }
 
     fn claim(&self, name: &str) -> String {
-        let has_fence = store(self.scenario, name).is_some_and(|store| {
-            matches!(store.kind, StoreKind::FencedRow | StoreKind::Sql | StoreKind::Dynamodb)
-                && !store.is_claimed_without_token()
-        });
-        if has_fence {
+        if store(self.scenario, name).is_some_and(requires_tokens) {
             format!("raise the fence of {name}, and read it")
         } else {
             format!("claim {name}, and read it")

@@ -8,13 +8,13 @@ mod differences;
 mod libraries;
 mod samples;
 
-use document::Document;
-use document::LockKey;
 use document::model::{Client, Scenario, Worker};
 use document::remedies::Remedy;
+use document::{Document, LockKey};
 use format::advice::Sample;
 use kernel::Span;
 use locks::LockSample;
+use stores::StoreSample;
 
 use self::libraries::{has_keep_alive, patroni_dcs, shedlock_provider};
 
@@ -93,10 +93,10 @@ fn filled_samples(scenario: &Scenario) -> Vec<FilledSample> {
         all.push(fill(sample, "", differences::of_lock(lock, &Client::of(scenario, worker))));
     }
     for store in &scenario.store {
-        if let Some(sample) = samples::of_store(store, scenario)
+        if let Some(StoreSample { sample, start }) = samples::of_store(store, scenario)
             && all.iter().all(|known| known.sample.file != sample.file)
         {
-            all.push(fill(sample, &store.name, differences::of_store(store, scenario)));
+            all.push(fill(sample, &store.name, differences::of_store(start, store, scenario)));
         }
     }
     all

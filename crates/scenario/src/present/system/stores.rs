@@ -22,7 +22,7 @@ fn store(moment: Moment<'_>, process: ProcessId) -> StoreView {
     };
     let name = run.name(topology.journal_of(process).map_or(process, |(journal, _)| journal));
     let kind =
-        run.scenario.store.iter().find(|store| store.name == name).map_or("", |store| store.kind.name());
+        run.scenario.store.iter().find(|store| store.name == name).map_or("", |store| store.kind().name());
     let (guard, checks) = match fence {
         _ if moment.faults_at(process).any(|kind| kind == FaultKind::FenceOff) => {
             ("fence off".to_owned(), false)

@@ -90,8 +90,7 @@ impl Line<'_> {
     /// Adds to a `loss` why the check before a stale write passed in a run with a wrong clock, if it was the only protection.
     pub(super) fn misled_check(&self, loss: &Phrase, write: &Write) -> Option<Phrase> {
         let has_reading = self.steps.iter().any(|step| step.check.is_some() && step.reading.is_some());
-        let is_only_protection =
-            write.accepted && Check::of(write.store, self.run.topology) == Check::Nothing;
+        let is_only_protection = write.accepted && self.run.topology.check_of(write.store) == Check::Nothing;
         let check = Phrase::of(self.run.name(write.worker), "check passed by its own clock");
         (has_reading && is_only_protection).then(|| loss.clone().join(", but ", &check))
     }

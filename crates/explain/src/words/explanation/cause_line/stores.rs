@@ -78,7 +78,7 @@ impl Line<'_> {
         if let Some(setting) = self.cause(is_of_store) {
             return setting;
         }
-        let check = Check::of(write.store, run.topology);
+        let check = run.topology.check_of(write.store);
         if !write.accepted {
             let is_below_fence = write.token.zip(write.fence).is_some_and(|(own, fence)| own < fence);
             return if is_below_fence {

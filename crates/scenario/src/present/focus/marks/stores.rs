@@ -17,7 +17,7 @@ impl Marks<'_> {
         });
         let has_damage = writes.clone().any(Write::does_damage);
         for write in writes {
-            let check = Check::of(write.store, &run.topology);
+            let check = run.topology.check_of(write.store);
             let carries_read_value = matches!(check, Check::Version | Check::Etag | Check::Offset);
             if has_damage || (write.stale && carries_read_value) {
                 self.read_before(write);
@@ -39,7 +39,7 @@ impl Marks<'_> {
     fn only_claim(&mut self) {
         let run = self.run;
         let is_claim = |write: &Write| {
-            write.kind == WriteKind::Raise && Check::of(write.store, &run.topology) == Check::Claim
+            write.kind == WriteKind::Raise && run.topology.check_of(write.store) == Check::Claim
         };
         let Some(second) = run.facts.writes.iter().find(|write| is_claim(write) && !write.accepted) else {
             return;
@@ -58,7 +58,7 @@ impl Marks<'_> {
         for incident in run.facts.incidents.iter().filter(|incident| has_step(incident.process, incident.at))
         {
             if let IncidentKind::Replayed { store, item, .. } = incident.what
-                && Check::of(store, &run.topology) == Check::IdempotencyKey
+                && run.topology.check_of(store) == Check::IdempotencyKey
                 && let Some(first) = run.facts.write_of_item(store, item, incident.at)
             {
                 self.add_write(first, WriteRole::StoresKey);

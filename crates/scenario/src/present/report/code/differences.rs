@@ -1,13 +1,16 @@
 //! Finds where a sample does not follow its scenario. Each clause follows "Unlike the scenario, it".
 
+use document::StoreKey;
 use document::lint::requires_tokens;
 use document::model::{
-    Client, FailureAction, GiveUp, Items, PutCondition, Repeat, Scenario, Step, Store, StoreKind,
-    TimeoutAction, Wait, Worker,
+    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Lock, PutCondition, Repeat, Scenario, Step,
+    Store, StoreKind, TimeoutAction, Wait, Worker,
 };
 use document::product::Preset;
 use document::remedies::has_no_token;
+use kernel::Span;
 use locks::{Feature, LockSample};
+use stores::SampleStart;
 
 use super::libraries::{has_keep_alive, shedlock_checks_owner};
 
@@ -142,18 +145,16 @@ fn worker_keys(client: &Client<'_>) -> Vec<&'static str> {
     ])
 }
 
-pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Vec<String> {
-    use StoreKind::{
-        Dynamodb, ExternalApi, FencedRow, Kafka, Reservation, S3Manifest, Sql, Stream, VersionedRow,
-    };
+pub(super) fn of_store(start: SampleStart, store: &Store, scenario: &Scenario) -> Vec<String> {
     let name = &store.name;
     let writers =
         || scenario.worker.iter().filter(|worker| worker.jobs().iter().any(|job| job.store == name));
     let is_claim = |step: &Step| matches!(step, Step::Claim(step) if step.claim == *name);
     let is_read = |step: &Step| matches!(step, Step::Read(step) if step.read == *name);
     let starts = || writers().filter_map(|worker| first_use(worker, name));
-    let sample_claims = matches!(store.kind, FencedRow | Sql | Dynamodb | Kafka | Reservation);
-    let sample_reads = matches!(store.kind, VersionedRow | S3Manifest | Stream);
+    let sample_claims = start == SampleStart::Claims;
+    let sample_reads = start == SampleStart::ReadsVersion;
+    let replays = store.properties().replays.is_some();
     let asks = |step: &Step| is_claim(step) || is_read(step);
     let clauses = holding(&[
         (sample_claims && !starts().all(is_claim), "claims the store before it reads, works or writes"),
@@ -162,14 +163,14 @@ pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Vec<String> {
             "only reads at first, so the previous holder can still write",
         ),
         (
-            (sample_reads || store.kind == StoreKind::SessionChecked) && !starts().all(asks),
+            (sample_reads || start == SampleStart::ReadsProgress) && !starts().all(asks),
             "reads before the work",
         ),
         (
-            store.kind == StoreKind::Unfenced && writers().flat_map(steps_of).any(asks),
+            start == SampleStart::StartsOver && writers().flat_map(steps_of).any(asks),
             "does not read what is done",
         ),
-        (store.kind == ExternalApi && store.idempotency.is_none(), "needs an API with idempotency keys"),
+        (start == SampleStart::ReliesOnKeys && !replays, "needs an API with idempotency keys"),
         (requires_tokens(store) && writers().any(|worker| worker.send_token == Some(false)), "sends a token"),
     ]);
     // The brokers decide about verification.
@@ -177,7 +178,7 @@ pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Vec<String> {
         store.risks().iter().map(|risk| risk.key).filter(|key| *key != "verify_transactions").collect();
     keys.extend(holding(&[
         (store.is_claimed_without_token(), "claim"),
-        (store.put_condition == Some(PutCondition::IfAbsent), "put_condition"),
+        (replays && store.kind().has_key(StoreKey::PUT_CONDITION), "put_condition"),
         (
             writers().any(|worker| worker.on_store_timeout == Some(TimeoutAction::ReadFirst)),
             "on_store_timeout",
