@@ -1,7 +1,7 @@
 //! Finds a state of a run that helps to see why a fault changes nothing.
 
 use document::LockKey;
-use document::model::{FaultKind, Lock, StoreCheck, StoreKind};
+use document::model::{FaultKind, StoreCheck};
 use judge::assessment::Assessor;
 use judge::facts::{Block, Ending, FaultTarget, Lease, hit_by};
 use judge::verdict::Activity;

@@ -3,6 +3,7 @@
 
 mod banned;
 mod dependencies;
+mod kinds;
 mod layers;
 mod length;
 mod paths;
@@ -39,6 +40,7 @@ pub(crate) fn check(root: &Path) -> Result<bool> {
     let mut violations = Vec::new();
     violations.extend(dependencies::check(root)?);
     violations.extend(layers::check(root)?);
+    violations.extend(kinds::check(root)?);
     violations.extend(vocabulary::check(root)?);
     violations.extend(banned::check(root)?);
     violations.extend(paths::check(root)?);

@@ -5,7 +5,7 @@ use kernel::Span;
 use crate::advice::remedies::{Remedy, RemedyKind, Role};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-use crate::model::{Fault, FenceSwitch, Lock, Scenario, Store, StoreKind};
+use crate::model::{Fault, FenceSwitch, Scenario, Store};
 use crate::text::possessive;
 use format::base::{LockKey, Path, StoreKey, WorkerKey};
 

@@ -4,9 +4,7 @@ use kernel::{SimTime, Span};
 
 use super::Checker;
 use super::processes::ROLES;
-use crate::model::{
-    After, At, ClaimMethod, Fault, Feature, Lock, Names, PLAIN_KINDS, Store, StoreKind, requires_tokens,
-};
+use crate::model::{After, At, Fault, Feature, Names, Store, requires_tokens};
 use format::base::limits::NTH_MAX;
 use format::base::{Location, hint};
 use format::values::anchor::{self, ProcessKind};

@@ -1,7 +1,7 @@
 //! Checks stores.
 
 use super::Checker;
-use crate::model::{AdvisoryScope, Lock, Pooler, Store, StoreCheck, Timestamps};
+use crate::model::{Store, StoreCheck};
 use format::base::{Location, list};
 
 impl Checker<'_> {

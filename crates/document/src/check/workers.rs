@@ -5,8 +5,8 @@ use kernel::Span;
 
 use super::Checker;
 use crate::model::{
-    Backoff, DisconnectAction, Feature, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind,
-    TimeoutAction, Wait, WaitSupport, Worker, kinds_with, visit, written_store,
+    Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, Store, TimeoutAction, Wait, WaitSupport,
+    Worker, kinds_with, visit, written_store,
 };
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;

@@ -5,8 +5,7 @@ use serde_json::{Value, json};
 
 use super::{FixedBehavior, Product, includes};
 use crate::model::{
-    AdvisoryScope, Client, Crash, Fault, FaultKind, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
-    StoreCheck, StoreKind, requires_tokens,
+    Client, Crash, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, StoreCheck, requires_tokens,
 };
 use format::base::text::capitalised;
 

@@ -55,7 +55,7 @@ pub(crate) fn systems() -> [System; 1] {
         name: "Code of the page",
         version: "",
         checks: "code",
-        source: "crates/scenario/code",
+        source: "crates/locks/code, crates/stores/code",
         programs: "",
         measures: MEASURES,
         at_once: 4,

@@ -159,7 +159,7 @@ fn differences(compared: &[Compared]) -> String {
 pub(crate) fn check_code(recordings: &[Recording]) {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../crates");
     let recorded = recordings.iter().find(|recording| recording.checks == "code").expect("recorded code");
-    for (kind, code) in [("lock", "scenario/code/lock"), ("store", "stores/code")] {
+    for (kind, code) in [("lock", "locks/code"), ("store", "stores/code")] {
         for path in fencepost_tests::folders::entries(folder.join(code)).expect("the folder exists") {
             let name = path.file_name().expect("a name");
             let file = format!("{kind}/{}", name.to_string_lossy());

@@ -51,7 +51,7 @@ fn each_sample_says_if_it_was_run_and_where_it_differs() {
             .unwrap()
             .len()
     };
-    assert_eq!(files.len(), count("scenario/code/lock") + count("stores/code"), "{files:?}");
+    assert_eq!(files.len(), count("locks/code") + count("stores/code"), "{files:?}");
     golden::check("sample-notes.txt", &out).unwrap_or_else(|difference| panic!("{difference}"));
 }
 

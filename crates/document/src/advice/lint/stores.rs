@@ -5,8 +5,7 @@ use kernel::Span;
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
 use crate::model::{
-    Client, FailureAction, FenceSwitch, Lock, Step, Store, StoreCheck, StoreKind, Worker, nested_steps,
-    visit, written_store,
+    Client, FailureAction, FenceSwitch, Step, Store, StoreCheck, Worker, nested_steps, visit, written_store,
 };
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, StoreKey, WorkerKey};

@@ -3,10 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{
-    Client, ClockKind, DynamodbLockClient, Expiry, Fault, Feature, GiveUp, Kubernetes, Lock, Store,
-    StoreKind, Takeover, Timestamps, Worker,
-};
+use crate::model::{Client, ClockKind, Expiry, Fault, Feature, GiveUp, Store, Worker};
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, WorkerKey};
 

@@ -10,7 +10,7 @@ use super::renewals::{give_up_after, stop_renewing_after_error};
 use super::{Answer, Incident, LockChoice, PERIOD, STORES, StorePart, Workload, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::document::Document;
-use crate::model::{Client, Expiry, Lock, Scenario, StoreCheck, StoreKind, Timestamps, Wait};
+use crate::model::{Client, Expiry, Lock, Scenario, StoreCheck, Wait};
 use crate::product::Preset;
 use format::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use format::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};

@@ -4,9 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::model::{
-    ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
-};
+use crate::model::{Client, Fault, GiveUp, Scenario, Store, Sweeper, Wait};
 use format::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use format::values::duration::Dur;
 

@@ -4,7 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
+use crate::model::{Client, Scenario, Wait};
 use format::base::WorkerKey;
 use format::syntax::value::Value;
 

@@ -6,8 +6,7 @@ use locks::Replicas;
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::model::{
-    Client, FailureAction, Fault, Feature, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreCheck,
-    StoreKind, TimeoutAction, Wait, Worker,
+    Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreCheck, TimeoutAction, Wait, Worker,
 };
 use format::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use format::syntax::value::Value;

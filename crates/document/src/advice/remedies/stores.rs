@@ -2,9 +2,7 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{
-    FenceSwitch, Lock, PutCondition, Scenario, Step, Store, StoreCheck, StoreKind, Worker, visit,
-};
+use crate::model::{FenceSwitch, Scenario, Step, Store, StoreCheck, Worker, visit};
 use format::base::limits::DURATION_MAX;
 use format::base::{Owner, Path, StoreKey, WorkerKey};
 use format::syntax::value::Value;

@@ -12,7 +12,6 @@ use crate::words::effects::repeats;
 use crate::words::phrases::{EffectWords, effect_words, fault_name, instant, plural};
 use crate::words::reasons::{unsettled_predicate, unsettled_reason};
 use crate::words::sentence::Phrase;
-use crate::words::terms::Check;
 
 impl VerdictWords<'_, '_> {
     pub(super) fn data_text(&self, assessment: Assessment, findings: &Findings) -> String {

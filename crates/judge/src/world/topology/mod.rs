@@ -16,7 +16,7 @@ pub(crate) use self::faults::plan_fault;
 pub use self::network::usual_delay;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Lock, Scenario, Shape, Step, StoreKind};
+use document::model::{Scenario, Shape, Step};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -2,8 +2,8 @@
 
 use document::limits::DURATION_MAX;
 use document::model::{
-    Anchor, Client, DisconnectAction, FailureAction, Feature, GiveUp, LateAck, Lock, LossAction,
-    RedisRelease, Store, StoreCheck, StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
+    Anchor, Client, DisconnectAction, FailureAction, Feature, GiveUp, LossAction, Store, StoreCheck,
+    TimeoutAction, Wait, WaitSupport,
 };
 use document::product::{FixedBehavior, Question};
 use document::{Document, Dur, LockKey};

@@ -1,8 +1,6 @@
 //! Writes the steps of a worker as lines of pseudocode.
 
-use document::model::{
-    FailureAction, Items, Lock, Scenario, Step, Store, StoreKind, Worker, Write, requires_tokens,
-};
+use document::model::{FailureAction, Items, Scenario, Step, Store, Worker, Write, requires_tokens};
 use document::text::{count, length, rounded_length};
 use explain::words::phrases::quantity;
 use kernel::Span;

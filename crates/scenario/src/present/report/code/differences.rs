@@ -3,12 +3,10 @@
 use document::StoreKey;
 use document::lint::requires_tokens;
 use document::model::{
-    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Lock, PutCondition, Repeat, Scenario, Step,
-    Store, StoreKind, TimeoutAction, Wait, Worker,
+    Client, FailureAction, GiveUp, Items, Repeat, Scenario, Step, Store, TimeoutAction, Wait, Worker,
 };
 use document::product::Preset;
 use document::remedies::has_no_token;
-use kernel::Span;
 use locks::{Feature, LockSample};
 use stores::SampleStart;
 
