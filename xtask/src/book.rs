@@ -9,7 +9,7 @@ use crate::folder::{self, copy};
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::setup::{ELEVENTY_VARIABLE, Toolbox};
+use crate::setup::{Tool, Toolbox};
 
 /// Folder of the npm package within a site.
 const PACKAGE: &str = "fencepost";
@@ -73,10 +73,9 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, com
     mdbook(project, toolbox, command, &from.join("mdbook"), &into.join("mdbook"), None)?;
     copy(package, &into.join("mdbook").join(PACKAGE))?;
 
-    let eleventy = toolbox.var(ELEVENTY_VARIABLE).context("Eleventy was not found")?;
     toolbox
         .program(project, "node")
-        .arg(eleventy)
+        .arg(toolbox.location(Tool::Eleventy)?)
         .dir(&from.join("eleventy"))
         // Eleventy accepts only paths relative to its folder.
         .env("FENCEPOST", Path::new("../../../target/npm/fencepost"))
@@ -96,9 +95,7 @@ fn mdbook(
     into: &Path,
     app: Option<&str>,
 ) -> Result<()> {
-    let command = command.parent().context("the command line has no folder")?.to_owned();
-    let path = toolbox.var("PATH").cloned().unwrap_or_default();
-    let path = std::env::join_paths(std::iter::once(command).chain(std::env::split_paths(&path)))?;
+    let path = toolbox.search_path_with(command.parent().context("the command line has no folder")?)?;
     app.into_iter()
         .fold(toolbox.program(project, "mdbook"), |mdbook, app| {
             mdbook.env("MDBOOK_PREPROCESSOR__FENCEPOST__APP", app)

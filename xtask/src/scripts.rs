@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::setup::{LINTERS_VARIABLE, Toolbox};
+use crate::setup::{Tool, Toolbox};
 use crate::{folder, log};
 
 /// Files that are older than this check, and stay outside it.
@@ -66,7 +66,7 @@ impl Checker {
 
 /// Runs each checker on its files.
 pub(crate) fn check(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    let programs = Path::new(toolbox.var(LINTERS_VARIABLE).context("the linters were not found")?);
+    let linters = toolbox.location(Tool::Linters)?;
     let texts: Vec<(PathBuf, String)> = folder::repository_files(&project.root)?
         .into_iter()
         .filter_map(|file| fs::read_to_string(project.root.join(&file)).ok().map(|text| (file, text)))
@@ -80,9 +80,9 @@ pub(crate) fn check(project: &Project, toolbox: &Toolbox) -> Result<()> {
             continue;
         }
         log::line(format!("{}: {} files", checker.program, files.len()));
-        let program = Program::new(programs.join(checker.program)).args(checker.args).args(files);
+        let program = Program::new(linters.join("bin").join(checker.program)).args(checker.args).args(files);
         // The script that starts tsc finds it through this variable.
-        let program = program.env("CONDA_PREFIX", programs.join(".."));
+        let program = program.env("CONDA_PREFIX", linters);
         if !program.dir(&project.root).deadline_secs(300).output(Output::Inherited).run()?.success() {
             failed.push(checker.program);
         }

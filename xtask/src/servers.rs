@@ -1,14 +1,13 @@
 //! Installs real servers, for the recordings in `tests/conformance` and the tests of `fencepost live`.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
 use crate::log;
-use crate::process::Program;
+use crate::process::{self, Program};
 use crate::project::Project;
-use crate::setup::{conda, debian};
+use crate::setup::{cache, conda, debian, npm};
 
 /// Folders with packages of conda-forge, which need no administrator.
 const CONDA: [(&str, &[&str]); 15] = [
@@ -64,62 +63,33 @@ const ZOOKEEPER: &[&str] = &[
 /// Installs the wanted servers that are missing, or all of them, in a folder that all clones share.
 pub(crate) fn install(project: &Project, wanted: &[&str]) -> Result<()> {
     let servers = &project.servers();
-    fs::create_dir_all(servers)?;
-    let once = |target: &Path, create: &dyn Fn(&Path) -> Result<()>| {
-        let is_wanted = |name: &&str| target.file_name().is_some_and(|target| target == *name);
-        if wanted.is_empty() || wanted.iter().any(is_wanted) { once(target, create) } else { Ok(()) }
+    let once = |name: &str, create: &dyn Fn(&Path) -> Result<()>| {
+        if !wanted.is_empty() && !wanted.contains(&name) {
+            return Ok(());
+        }
+        cache::once(&servers.join(name), |folder| {
+            log::line(format!("Installing {name}"));
+            create(folder).with_context(|| format!("cannot install {name}"))
+        })
     };
     for (name, packages) in CONDA {
-        once(&servers.join(name), &|folder| conda::install(folder, packages))?;
+        once(name, &|folder| conda::install(folder, packages))?;
     }
-    for (name, version) in [("node-redlock-4", "4.2.0"), ("node-redlock-5", "5.0.0-beta.2")] {
-        once(&servers.join(name), &|folder| {
-            fs::create_dir_all(folder)?;
-            let npm = Program::new(servers.join("tools/bin/npm"))
-                .dir(folder)
-                .env("PATH", path(&servers.join("tools"))?);
-            let packages = [&format!("redlock@{version}"), "ioredis@5"];
-            npm.args(["install", "--no-audit", "--no-fund"])
-                .args(packages)
-                .deadline_secs(120)
-                .succeed()
-                .map(drop)
-        })?;
+    let path = process::path_with([servers.join("tools/bin")])?;
+    for (name, redlock) in [("node-redlock-4", "redlock@4.2.0"), ("node-redlock-5", "redlock@5.0.0-beta.2")] {
+        once(name, &|folder| npm::install(folder, &[redlock, "ioredis@5"], &path))?;
     }
-    once(&servers.join("bullmq"), &|folder| {
+    once("bullmq", &|folder| {
         conda::install(folder, &["nodejs=26"])?;
-        let npm = Program::new(folder.join("bin/npm")).dir(folder).env("PATH", path(folder)?);
-        let npm = npm.args(["install", "--prefix", ".", "--ignore-scripts", "--no-audit", "--no-fund"]);
-        npm.args(BULLMQ).deadline_secs(300).succeed().map(drop)
+        npm::install(folder, &BULLMQ, &process::path_with([folder.join("bin")])?)
     })?;
     for (name, packages) in [("celery", CELERY.as_slice()), ("patroni", &PATRONI)] {
-        once(&servers.join(name), &|folder| {
+        once(name, &|folder| {
             conda::install(folder, &["python=3.11", "pip"])?;
             let pip = Program::new(folder.join("bin/python")).args(["-m", "pip", "install", "--quiet"]);
             pip.args(packages).deadline_secs(300).succeed().map(drop)
         })?;
     }
-    once(&servers.join("debian"), &|folder| debian::unpack(None, &[PGBOUNCER, ZOOKEEPER].concat(), folder))?;
-    once(&servers.join("debian-13"), &|folder| {
-        debian::unpack(Some("trixie"), &[TRIXIE, ZOOKEEPER].concat(), folder)
-    })
-}
-
-/// Creates a folder, unless an earlier run has completed it.
-fn once(target: &Path, create: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let name = target.file_name().context("a name")?.to_string_lossy();
-    let complete = target.with_file_name(format!(".{name}-is-complete"));
-    if complete.exists() {
-        return Ok(());
-    }
-    log::line(format!("Installing {name}"));
-    let _ = fs::remove_dir_all(target); // An interrupted run leaves a part.
-    create(target).with_context(|| format!("cannot install {name}"))?;
-    Ok(fs::write(complete, "")?)
-}
-
-/// Returns `PATH` with the programs of a folder first.
-fn path(folder: &Path) -> Result<std::ffi::OsString> {
-    let system = std::env::var_os("PATH").unwrap_or_default();
-    Ok(std::env::join_paths([folder.join("bin")].into_iter().chain(std::env::split_paths(&system)))?)
+    once("debian", &|folder| debian::unpack(None, &[PGBOUNCER, ZOOKEEPER].concat(), folder))?;
+    once("debian-13", &|folder| debian::unpack(Some("trixie"), &[TRIXIE, ZOOKEEPER].concat(), folder))
 }

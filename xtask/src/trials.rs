@@ -1,36 +1,32 @@
 //! Tests the npm package in new projects of other tools (`npm/trials`): installs the latest version of each tool, builds
 //! each project, starts its development server, and opens both results in Chromium.
 
-use std::env;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
 use crate::folder;
-use crate::process::{Output, Program};
+use crate::process::{self, Output, Program};
 use crate::project::Project;
-use crate::setup::{CHROMEDRIVER_VARIABLE, Toolbox, conda};
+use crate::setup::conda;
 
 const TRIALS: &str = "npm/trials";
 /// The latest tools can need a newer Node or Python than the system has.
 const RUNTIMES: [&str; 2] = ["nodejs", "python"];
 
 /// Runs the trials.
-pub(crate) fn run(project: &Project, toolbox: &Toolbox, packed: &Path) -> Result<()> {
-    let driver = toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
+pub(crate) fn run(project: &Project, packed: &Path) -> Result<()> {
     let folder = project.root.join("target/trials");
     // Package managers would keep the versions that an earlier run installed.
     folder::empty(&folder)?;
     folder::copy(&project.root.join(TRIALS), &folder)?;
     conda::install(&folder.join("runtimes"), &RUNTIMES)?;
     let programs = folder.join("runtimes/bin");
-    let system = env::var_os("PATH").unwrap_or_default();
-    let path = env::join_paths([programs.clone()].into_iter().chain(env::split_paths(&system)))?;
+    let path = process::path_with([programs.clone()])?;
     let node = || {
         Program::new(programs.join("node"))
             .dir(&folder)
             .env("PATH", &path)
-            .env("FENCEPOST_CHROMEDRIVER", driver)
             .env("FENCEPOST_ARCHIVE", packed)
             .deadline_secs(1800)
             .output(Output::Inherited)

@@ -6,13 +6,13 @@ mod table;
 
 use std::path::Path;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 
 use crate::log;
 use crate::page;
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::setup::{self, CHROMEDRIVER_VARIABLE, Tool};
+use crate::setup::{self, Tool};
 use lines::Values;
 
 const DEADLINE_SECS: u64 = 3600;
@@ -79,7 +79,6 @@ fn frames(project: &Project, other: Option<&Path>) -> Result<Vec<String>> {
     let toolbox = setup::ensure(project, &needs)?;
     page::build(project, &toolbox)?;
     log::line("The page in Chromium: up to 12 minutes after the build");
-    let driver = toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
     let tests = Program::new("cargo")
         .args(["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
         .args(["--", "--include-ignored", "--nocapture", "--test-threads=1"]);
@@ -90,7 +89,6 @@ fn frames(project: &Project, other: Option<&Path>) -> Result<Vec<String>> {
     let text = tests
         .dir(&project.root)
         .env("FENCEPOST_DIST", project.dist())
-        .env("FENCEPOST_CHROMEDRIVER", driver)
         .deadline_secs(DEADLINE_SECS)
         .output(Output::Heartbeat)
         .succeed()?;

@@ -2,34 +2,25 @@
 //! programs, which may use another cargo.
 
 use std::env;
-use std::ffi::{OsStr, OsString};
+use std::path::PathBuf;
+use std::process::Command;
 
-/// Returns the changes of the environment for all started programs; `None` removes a variable.
-pub(super) fn environment_changes() -> Vec<(OsString, Option<OsString>)> {
-    let mut environment_changes: Vec<_> = env::vars_os()
-        .map(|(name, _)| name)
-        .filter(|name| is_cargo_variable(name))
-        .map(|name| (name, None))
-        .collect();
-    if let Some(paths) = env::var_os("LD_LIBRARY_PATH") {
-        let kept = env::join_paths(env::split_paths(&paths).filter(|dir| {
-            !dir.components().any(|part| {
-                part.as_os_str() == OsStr::new("toolchains") || part.as_os_str() == OsStr::new("target")
-            })
-        }));
-        let kept = kept.ok().filter(|kept| !kept.is_empty());
-        environment_changes.push(("LD_LIBRARY_PATH".into(), kept));
+const NAMES: [&str; 6] =
+    ["CARGO", "OUT_DIR", "CARGO_BIN_NAME", "CARGO_CRATE_NAME", "CARGO_PRIMARY_PACKAGE", "LD_LIBRARY_PATH"];
+
+pub(super) fn remove_from(command: &mut Command) {
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        if NAMES.contains(&&*text) || text.starts_with("CARGO_PKG_") || text.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(name);
+        }
     }
-    environment_changes
-}
-
-fn is_cargo_variable(name: &OsStr) -> bool {
-    let name = name.to_string_lossy();
-    name == "CARGO"
-        || name == "OUT_DIR"
-        || name == "CARGO_BIN_NAME"
-        || name == "CARGO_CRATE_NAME"
-        || name == "CARGO_PRIMARY_PACKAGE"
-        || name.starts_with("CARGO_PKG_")
-        || name.starts_with("CARGO_MANIFEST_")
+    // The user's own libraries stay.
+    let is_own = |folder: &PathBuf| !folder.iter().any(|part| part == "toolchains" || part == "target");
+    if let Some(folders) = env::var_os("LD_LIBRARY_PATH")
+        && let Ok(own) = env::join_paths(env::split_paths(&folders).filter(is_own))
+        && !own.is_empty()
+    {
+        command.env("LD_LIBRARY_PATH", own);
+    }
 }

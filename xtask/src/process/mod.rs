@@ -5,8 +5,9 @@ mod groups;
 mod inherited;
 mod output;
 
+use std::env;
 use std::ffi::{OsStr, OsString};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
@@ -63,9 +64,9 @@ impl Program {
     pub(crate) fn new(name: impl AsRef<OsStr>) -> Self {
         let mut command = Command::new(&name);
         command.stdin(Stdio::null());
+        inherited::remove_from(&mut command);
         let label = base_name(name.as_ref());
         Self { command, label, deadline: Duration::from_secs(60), output: Output::Captured }
-            .envs(inherited::environment_changes())
     }
 
     pub(crate) fn with_priority(name: impl AsRef<OsStr>, priority: Priority) -> Self {
@@ -94,17 +95,6 @@ impl Program {
 
     pub(crate) fn env(mut self, name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> Self {
         self.command.env(name, value);
-        self
-    }
-
-    /// Sets several environment variables; `None` removes a variable.
-    pub(crate) fn envs(mut self, vars: impl IntoIterator<Item = (OsString, Option<OsString>)>) -> Self {
-        for (name, value) in vars {
-            match value {
-                Some(value) => self.command.env(name, value),
-                None => self.command.env_remove(name),
-            };
-        }
         self
     }
 
@@ -155,6 +145,12 @@ impl Program {
             .collect::<Vec<_>>()
             .join(" ")
     }
+}
+
+/// Returns `PATH` with these folders first.
+pub(crate) fn path_with(folders: impl IntoIterator<Item = PathBuf>) -> Result<OsString> {
+    let system = env::var_os("PATH").unwrap_or_default();
+    Ok(env::join_paths(folders.into_iter().chain(env::split_paths(&system)))?)
 }
 
 fn base_name(program: &OsStr) -> String {

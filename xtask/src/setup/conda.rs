@@ -25,11 +25,3 @@ pub(crate) fn install(folder: &Path, packages: &[&str]) -> Result<()> {
         .succeed()
         .map(drop)
 }
-
-/// Creates a folder with the package for Linux on x86-64 that has this SHA-256 checksum.
-pub(super) fn install_pinned(folder: &Path, name: &str, version: &str, checksum: &str) -> Result<()> {
-    if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
-        bail!("its checksum is pinned only for Linux on x86-64");
-    }
-    install(folder, &[&format!("{name}=={version}[sha256={checksum}]")])
-}

@@ -10,9 +10,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 
+use super::system;
 use super::toolbox::Installation;
 use super::wasm_target::{TRIPLE, contains_std};
-use super::{Step, apt};
+use crate::log;
 use crate::process::{Output, Program};
 use crate::project::Project;
 
@@ -28,29 +29,24 @@ pub(super) fn find(project: &Project) -> Option<Installation> {
     let built_for = fs::read_to_string(home.join(MARKER)).ok()?;
     let compiler = version().ok()?;
     let complete = built_for == compiler && contains_std(&library(&home)) && linker(&home).exists();
-    complete.then(|| {
-        let first = compiler.lines().next().unwrap_or_default().to_owned();
-        Installation::new(format!("Debian's {first}, with a standard library built here"))
-            .on_path(home.join("bin"))
-    })
+    complete.then(|| Installation::ForPath(home.join("bin")))
 }
 
-pub(super) fn install(project: &Project, step: &Step) -> Result<Installation> {
+pub(super) fn install(project: &Project) -> Result<()> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         bail!("supported only on Debian for x86-64; elsewhere, use `rustup target add {TRIPLE}`");
     }
     let there = [RUSTC, CARGO].iter().all(|program| Path::new(program).exists()) && source().is_dir();
     if !there {
-        step.log("builds of the page need Debian's compiler (under /usr, next to your toolchain)");
-        apt::install(project, step, &PACKAGES)?;
+        log::line("      builds of the page need Debian's compiler (under /usr, next to your toolchain)");
+        system::install(project, &PACKAGES)?;
     }
-    step.log("building the standard library for wasm (about 40 s)");
+    log::line("      building the standard library for wasm (about 40 s)");
     let home = home(project);
     let _ = fs::remove_dir_all(&home);
     let built = build_library(&project.setup_target().join("wasm-std"))?;
     create_sysroot(&home, &built)?;
-    fs::write(home.join(MARKER), version()?)?;
-    find(project).context("the new sysroot is incomplete")
+    Ok(fs::write(home.join(MARKER), version()?)?)
 }
 
 /// Builds the standard library in a temporary crate. Returns the folder of its `.rlib` files.

@@ -1,89 +1,77 @@
-//! The installed tools, and the environment variables with which programs find them.
+//! The installed tools, and the search path with which programs find them.
 
 use std::collections::BTreeMap;
-use std::env;
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result};
 
 use super::Tool;
-use crate::process::Program;
+use crate::process::{self, Program};
 use crate::project::Project;
 
-/// An installed tool.
+/// The place of an installed tool.
 #[derive(Clone)]
-pub(crate) struct Installation {
-    /// Source of the tool, for the user.
-    pub(super) source: String,
-    /// Folder to prepend to `PATH`.
-    pub(super) path: Option<PathBuf>,
-    pub(super) env: Vec<(&'static str, OsString)>,
+pub(super) enum Installation {
+    /// A folder of programs to prepend to `PATH`.
+    ForPath(PathBuf),
+    /// A file or a folder that needs no change of `PATH`.
+    At(PathBuf),
 }
 
 impl Installation {
-    pub(super) fn new(source: impl Into<String>) -> Self {
-        Self { source: source.into(), path: None, env: Vec::new() }
-    }
-
-    pub(super) fn on_path(mut self, dir: PathBuf) -> Self {
-        self.path = Some(dir);
-        self
-    }
-
-    pub(super) fn with_env(mut self, name: &'static str, value: impl Into<OsString>) -> Self {
-        self.env.push((name, value.into()));
-        self
+    pub(super) fn path(&self) -> &Path {
+        let (Self::ForPath(path) | Self::At(path)) = self;
+        path
     }
 }
 
 /// Installed tools with the environment for builds and tests of the page.
 pub(crate) struct Toolbox {
     found: BTreeMap<Tool, Installation>,
-    vars: Vec<(OsString, Option<OsString>)>,
+    search_path: OsString,
 }
 
 impl Toolbox {
-    pub(super) fn new(project: &Project, found: BTreeMap<Tool, Installation>) -> Self {
+    pub(super) fn new(found: BTreeMap<Tool, Installation>) -> Result<Self> {
         // Later tools come first: wasm-pack takes the test runner from the folder of the first wasm-bindgen.
-        let dirs = found.values().rev().filter_map(|tool| tool.path.clone());
-        let old = env::var_os("PATH").unwrap_or_default();
-        let path = env::join_paths(dirs.chain(env::split_paths(&old))).unwrap_or(old);
-        let mut vars = vec![
-            ("PATH".into(), Some(path)),
-            ("CARGO_TARGET_DIR".into(), Some(project.wasm_target().into())),
-        ];
-        for tool in found.values() {
-            for (name, value) in &tool.env {
-                vars.push(((*name).into(), Some(value.clone())));
-            }
-        }
-        Self { found, vars }
+        let folders = found.values().rev().filter(|tool| matches!(tool, Installation::ForPath(_)));
+        let search_path = process::path_with(folders.map(|tool| tool.path().to_owned()))?;
+        Ok(Self { found, search_path })
     }
 
-    pub(crate) fn has(&self, need: Tool) -> bool {
-        self.found.contains_key(&need)
+    /// Returns the search path with another folder at its front.
+    pub(crate) fn search_path_with(&self, folder: &Path) -> Result<OsString> {
+        Ok(std::env::join_paths(
+            [folder.to_owned()].into_iter().chain(std::env::split_paths(&self.search_path)),
+        )?)
     }
 
-    /// Returns an environment variable of the toolbox.
-    pub(crate) fn var(&self, name: &str) -> Option<&OsString> {
-        let (_, value) = self.vars.iter().rev().find(|(known, _)| known == name)?;
-        value.as_ref()
+    pub(crate) fn has(&self, tool: Tool) -> bool {
+        self.found.contains_key(&tool)
+    }
+
+    /// Returns the program of a browser, the script of an npm package, or the folder of conda's packages.
+    pub(crate) fn location(&self, tool: Tool) -> Result<&Path> {
+        self.found.get(&tool).map(Installation::path).with_context(|| format!("{tool:?} was not found"))
     }
 
     /// Returns the path of a program in the toolbox or on the system.
     pub(crate) fn path(&self, project: &Project, name: &str) -> Option<PathBuf> {
-        which::which_in(name, self.var("PATH"), &project.root).ok()
+        which::which_in(name, Some(&self.search_path), &project.root).ok()
     }
 
     /// Returns a program with the toolbox's environment.
     pub(crate) fn program(&self, project: &Project, name: &str) -> Program {
-        // Resolved here, because the system would search this process's PATH, not that of the
-        // toolbox.
-        let found = self.path(project, name).unwrap_or_else(|| name.into());
-        Program::new(found).dir(&project.root).envs(self.vars.iter().cloned())
+        // Resolved here, because the system would search this process's PATH, not that of the toolbox.
+        Program::new(self.path(project, name).unwrap_or_else(|| name.into()))
+            .dir(&project.root)
+            .env("PATH", &self.search_path)
+            .env("CARGO_TARGET_DIR", project.wasm_target())
     }
 
-    /// Returns a line for each tool with its source.
+    /// Returns a line for each tool with its place.
     pub(crate) fn lines(&self) -> Vec<String> {
-        self.found.iter().map(|(need, tool)| format!("{}: {}", need.name(), tool.source)).collect()
+        self.found.iter().map(|(tool, found)| format!("{tool:?}: {}", found.path().display())).collect()
     }
 }

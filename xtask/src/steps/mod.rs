@@ -10,9 +10,9 @@ mod summary;
 mod test_programs;
 mod wasm;
 
-use std::fmt;
+use std::panic::{self, AssertUnwindSafe};
 use std::sync::mpsc;
-use std::thread::{self, ScopedJoinHandle};
+use std::thread;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -34,18 +34,6 @@ enum Tier {
     /// Runs on a schedule and before a release.
     Deep,
 }
-
-/// Error of a step that cannot check anything here, with the reason.
-#[derive(Debug)]
-struct CannotRun(String);
-
-impl fmt::Display for CannotRun {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for CannotRun {}
 
 /// A named part of `cargo xtask test`.
 struct Step {
@@ -86,7 +74,6 @@ impl Step {
             toolbox.and_then(|toolbox| (self.run)(&Context { project, toolbox: &toolbox, sampling }));
         let outcome = match result {
             Ok(()) => Outcome::Passed,
-            Err(error) if error.is::<CannotRun>() => Outcome::Skipped(error.to_string()),
             Err(error) => {
                 log::line(format!("--- {} FAILED: {error:#}", self.name));
                 Outcome::Failed(format!("{error:#}"))
@@ -124,8 +111,8 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
 /// Runs each step when it is its turn, and returns the results in the order of the steps.
 fn run_all(steps: &[&Step], selection: &Selection, run: &(dyn Fn(&Step) -> Row + Sync)) -> Vec<Row> {
     let stopped = |step: &Step, rows: &[Row]| {
-        if selection.skips(step) {
-            return Some(Outcome::Skipped("--skip".into()));
+        if selection.skips(step) || !step.needs.iter().all(|tool| tool.is_available()) {
+            return Some(Outcome::Skipped);
         }
         let before = step.after.iter().find(|name| summary::failed(rows, name))?;
         let why = format!("needs step `{before}`, which failed");
@@ -134,45 +121,38 @@ fn run_all(steps: &[&Step], selection: &Selection, run: &(dyn Fn(&Step) -> Row +
     };
 
     let mut rows: Vec<Row> = Vec::new();
-    thread::scope(|scope| {
-        let mut parallel: Vec<ParallelStep<'_>> = Vec::new();
-        // Nothing is sent: the channel closes when the previous parallel step ends, even by a panic.
-        let (_, mut previous_end) = mpsc::channel::<()>();
-        for step in steps {
-            if step.needs_browser() {
-                rows.extend(join_parallel(&mut parallel));
+    let first_browser = steps.iter().position(|step| step.needs_browser()).unwrap_or(steps.len());
+    for steps in <[_; 2]>::from(steps.split_at(first_browser)) {
+        thread::scope(|scope| {
+            let (queue, queued) = mpsc::channel();
+            let parallel =
+                scope.spawn(move || Vec::from_iter(queued.iter().map(|step| run_parallel(step, run))));
+            for &step in steps {
+                if let Some(outcome) = stopped(step, &rows) {
+                    rows.push(Row { step: step.name, outcome, took: Duration::ZERO });
+                } else if step.parallel {
+                    queue.send(step).expect("the thread runs until the queue closes");
+                } else {
+                    log::line(format!("\n=== {} ===", step.name));
+                    rows.push(run(step));
+                }
             }
-            if let Some(outcome) = stopped(step, &rows) {
-                rows.push(Row { step: step.name, outcome, took: Duration::ZERO });
-            } else if step.parallel {
-                let (running, end) = mpsc::channel();
-                let turn = std::mem::replace(&mut previous_end, end);
-                let run_and_report = scope.spawn(move || {
-                    let _running = running;
-                    let _ = turn.recv();
-                    log::line(format!("\n=== {}, in parallel with other steps ===", step.name));
-                    log::set_prefix(step.name);
-                    run(step)
-                });
-                parallel.push((step.name, run_and_report));
-            } else {
-                log::line(format!("\n=== {} ===", step.name));
-                rows.push(run(step));
-            }
-        }
-        rows.extend(join_parallel(&mut parallel));
-    });
+            drop(queue);
+            rows.extend(parallel.join().expect("the panics of steps are caught"));
+        });
+    }
     rows.sort_by_key(|row| steps.iter().position(|step| step.name == row.step));
     rows
 }
 
-/// A step that runs in parallel with others.
-type ParallelStep<'scope> = (&'static str, ScopedJoinHandle<'scope, Row>);
-
-/// Waits for the parallel steps and returns their results.
-fn join_parallel(parallel: &mut Vec<ParallelStep<'_>>) -> Vec<Row> {
-    let broke_off = |step| Row { step, outcome: Outcome::Failed("panicked".into()), took: Duration::ZERO };
-    parallel.drain(..).map(|(name, step)| step.join().unwrap_or_else(|_| broke_off(name))).collect()
+fn run_parallel(step: &Step, run: &dyn Fn(&Step) -> Row) -> Row {
+    log::set_prefix(step.name);
+    log::line("=== in parallel with other steps ===");
+    panic::catch_unwind(AssertUnwindSafe(|| run(step))).unwrap_or_else(|_| Row {
+        step: step.name,
+        outcome: Outcome::Failed("panicked".into()),
+        took: Duration::ZERO,
+    })
 }
 
 #[cfg(test)]
@@ -180,27 +160,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_that_cannot_run_is_skipped() {
-        let project = Project::here(false).unwrap();
-        let step = Step::new(Tier::Deep, "old", |_| Err(CannotRun("no history".into()).into()));
-        let row = Installer::beside(&project, &[], |installer| {
-            step.run_and_report(&project, installer, &Sampling::default())
-        });
-        assert!(matches!(row.outcome, Outcome::Skipped(_)));
-    }
-
-    #[test]
-    fn a_step_beside_others_that_breaks_off_has_failed() {
-        let rows = thread::scope(|scope| {
-            let mut parallel = vec![
-                (
-                    "good",
-                    scope.spawn(|| Row { step: "good", outcome: Outcome::Passed, took: Duration::ZERO }),
-                ),
-                ("bad", scope.spawn(|| panic!("this is a test"))),
-            ];
-            join_parallel(&mut parallel)
-        });
-        assert!(!summary::failed(&rows, "good") && summary::failed(&rows, "bad"));
+    fn a_step_beside_others_that_panics_has_failed() {
+        let row = run_parallel(&list::STEPS[0], &|_| panic!("this is a test"));
+        assert!(matches!(row.outcome, Outcome::Failed(_)));
     }
 }

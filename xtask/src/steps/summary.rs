@@ -8,7 +8,7 @@ use crate::{log, test_report};
 pub(super) enum Outcome {
     Passed,
     Failed(String),
-    Skipped(String),
+    Skipped,
 }
 
 pub(super) struct Row {
@@ -31,7 +31,7 @@ pub(super) fn print(rows: &[Row], skip: &[String], whole: Duration) {
         let (word, note) = match &row.outcome {
             Outcome::Passed => ("passed", ""),
             Outcome::Failed(why) => ("FAILED", why.lines().next().unwrap_or_default()),
-            Outcome::Skipped(why) => ("skipped", why.as_str()),
+            Outcome::Skipped => ("skipped", ""),
         };
         print(row.step, word, row.took, note);
     }
@@ -57,7 +57,7 @@ fn closing(rows: &[Row]) -> String {
         "{} passed, {} failed, {} skipped",
         count(|outcome| matches!(outcome, Outcome::Passed)),
         count(|outcome| matches!(outcome, Outcome::Failed(_))),
-        count(|outcome| matches!(outcome, Outcome::Skipped(_))),
+        count(|outcome| matches!(outcome, Outcome::Skipped)),
     )
 }
 
@@ -74,7 +74,7 @@ mod tests {
         let rows = [
             row("a", Outcome::Passed),
             row("b", Outcome::Failed("why".into())),
-            row("c", Outcome::Skipped("why".into())),
+            row("c", Outcome::Skipped),
             row("d", Outcome::Passed),
         ];
         assert_eq!(closing(&rows), "2 passed, 1 failed, 1 skipped");

@@ -1,14 +1,12 @@
 //! Steps that build or test WebAssembly and the page.
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use super::sampling::WHOLE_SWEEPS;
-use super::{CannotRun, Context, native};
+use super::{Context, native};
 use crate::process::Program;
-use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, CHROMIUM_VARIABLE, FIREFOX_VARIABLE, Tool};
+use crate::setup::Tool;
 use crate::{artifacts, book, dist, download_size, log, page, test_report, trials};
-
-const GECKODRIVER: &str = "geckodriver";
 
 /// Options with which wasm-pack reuses the libraries of the step `wasm-build`, and so tests the code that ships. Without
 /// `web`, dependencies would have other features. Without the default features, the tests are linked only once.
@@ -71,7 +69,7 @@ pub(super) fn book(context: &Context<'_>) -> Result<()> {
 
 /// Tests the npm package in projects of other tools.
 pub(super) fn trials(context: &Context<'_>) -> Result<()> {
-    trials::run(context.project, context.toolbox, &dist::packed(context.project))
+    trials::run(context.project, &dist::packed(context.project))
 }
 
 /// Tests the built page and the figures in Chromium.
@@ -93,9 +91,7 @@ pub(super) fn long(context: &Context<'_>) -> Result<()> {
 }
 
 fn chromium_tests(context: &Context<'_>) -> Result<Program> {
-    let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    let browser = context.toolbox.var(CHROMIUM_VARIABLE).context("Chromium was not found")?;
-    Ok(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver).env(CHROMIUM_VARIABLE, browser))
+    Ok(page_tests(context)?.env("FENCEPOST_CHROMIUM", context.toolbox.location(Tool::Chromium)?))
 }
 
 /// Tests that are skipped in Firefox, where the tests take more than twice as long as in Chromium.
@@ -106,8 +102,7 @@ const NOT_IN_FIREFOX: [&str; 4] = ["stories::", "frames::", "lesson::", "one_scr
 /// Tests the built page in Firefox: drags, touch and keys, the palette, undo, links, exports,
 /// figures, themes and accessibility.
 pub(super) fn e2e_firefox(context: &Context<'_>) -> Result<()> {
-    let driver = context.toolbox.path(context.project, GECKODRIVER).context("geckodriver was not found")?;
-    let browser = context.toolbox.var(FIREFOX_VARIABLE).context("Firefox was not found")?;
+    let driver = context.toolbox.path(context.project, "geckodriver").context("geckodriver was not found")?;
     log::line(format!("Skipped in Firefox to save time: {}", NOT_IN_FIREFOX.join(", ")));
     let skip = NOT_IN_FIREFOX.iter().flat_map(|tests| ["--skip", tests]);
     let tests = page_tests(context)?
@@ -115,7 +110,7 @@ pub(super) fn e2e_firefox(context: &Context<'_>) -> Result<()> {
         .env(WHOLE_SWEEPS, "1")
         .env("FENCEPOST_BROWSER", "firefox")
         .env("FENCEPOST_GECKODRIVER", driver)
-        .env(FIREFOX_VARIABLE, browser);
+        .env("FENCEPOST_FIREFOX", context.toolbox.location(Tool::Firefox)?);
     test_report::run(tests)
 }
 
@@ -131,9 +126,6 @@ const IN_WEBKIT: [&str; 6] = [
 
 /// Tests the built page in WebKitGTK, and compares the traces of the npm package there with the native ones.
 pub(super) fn e2e_webkit(context: &Context<'_>) -> Result<()> {
-    if !context.toolbox.has(Tool::WebKit) {
-        bail!(CannotRun("WebKitGTK needs Linux".into()));
-    }
     log::line("Skipped in WebKit: the check for errors in the console, which its driver cannot read");
     // Without `-noreset`, the display restarts when a browser closes, and the next one can fail to connect.
     let cargo = Program::new("xvfb-run").args([
@@ -154,7 +146,6 @@ fn page_tests(context: &Context<'_>) -> Result<Program> {
 }
 
 fn page_tests_with(context: &Context<'_>, cargo: Program) -> Result<Program> {
-    let axe = context.toolbox.var(AXE_VARIABLE).context("axe was not found")?;
     Ok(cargo
         .args(["test", "--test", "page"])
         // These tests mostly wait for the browser. Optimizing them would take minutes.
@@ -166,5 +157,5 @@ fn page_tests_with(context: &Context<'_>, cargo: Program) -> Result<Program> {
         .env("FENCEPOST_DIST", context.project.dist())
         .env("FENCEPOST_EXAMPLES", context.project.examples())
         .env("FENCEPOST_BOOK", context.project.book())
-        .env(AXE_VARIABLE, axe))
+        .env("FENCEPOST_AXE", context.toolbox.location(Tool::Axe)?))
 }
