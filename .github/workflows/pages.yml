@@ -29,6 +29,10 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 26
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-version: 2.9.0-0
+          init-shell: none
       - run: cargo xtask site --address "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}

@@ -25,6 +25,11 @@ jobs:
         if: matrix.container
         with:
           node-version: 26
+      - uses: mamba-org/setup-micromamba@v3
+        if: matrix.container
+        with:
+          micromamba-version: 2.9.0-0
+          init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
         if: matrix.container
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}
