@@ -63,7 +63,7 @@ pub(crate) fn build(cargo: Program) -> Result<Vec<Artifact>> {
 /// Builds the command `fencepost`, and returns its path.
 pub(crate) fn command_line(project: &Project) -> Result<PathBuf> {
     // With `--package`, cargo would not reuse the libraries of the tests.
-    command_line_in(build(Program::new("cargo").args(["build", "--bin=fencepost"]).dir(&project.root))?)
+    command_line_in(build(project.cargo(&["build", "--bin=fencepost"]))?)
 }
 
 /// Returns the path of the command `fencepost` among built programs.

@@ -1,9 +1,9 @@
 //! Builds the project's book, and the examples of figures in other pages.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
+use fs_err as fs;
 
 use crate::folder::{self, copy};
 use crate::log::{self, Stopwatch};
@@ -40,9 +40,8 @@ fn add_incidents(project: &Project) -> Result<()> {
     copy(&project.root.join(INCIDENTS), &project.book().join("evidence/incidents"))?;
     for (page, copies) in [("evidence/incidents.html", "incidents/"), ("print.html", "evidence/incidents/")] {
         let path = project.book().join(page);
-        let html = fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
-        fs::write(&path, link_to_copies(&html, copies))
-            .with_context(|| format!("cannot write {}", path.display()))?;
+        let html = fs::read_to_string(&path)?;
+        fs::write(&path, link_to_copies(&html, copies))?;
     }
     Ok(())
 }

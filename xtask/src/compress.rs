@@ -1,12 +1,12 @@
 //! Compresses files, to measure them and for web servers.
 
-use std::fs;
 use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Result;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use fs_err as fs;
 
 use crate::log::{self, Stopwatch};
 
@@ -31,8 +31,7 @@ pub(crate) fn brotli(bytes: &[u8], quality: u32) -> Result<Vec<u8>> {
 pub(crate) fn program(dist: &Path) -> Result<()> {
     log::line("Compressing the program for web servers (about two minutes)");
     let watch = Stopwatch::start();
-    for entry in fs::read_dir(dist)? {
-        let path = entry?.path();
+    for path in crate::folder::entries(dist)? {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         if name.starts_with(PROGRAM) && path.extension().is_some_and(|kind| kind == "wasm" || kind == "js") {
             let bytes = fs::read(&path)?;

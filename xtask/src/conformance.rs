@@ -39,12 +39,7 @@ pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<()> {
     )?;
     let servers = project.servers();
     servers::install(project, &needed(wanted))?;
-    Program::new("cargo")
-        .args(["build", "--package", "fencepost-conformance"])
-        .dir(&project.root)
-        .deadline_secs(900)
-        .output(Output::Inherited)
-        .succeed()?;
+    project.cargo(&["build", "--package", "fencepost-conformance"]).output(Output::Inherited).succeed()?;
     let data = project.target().join("conformance");
     let _ = fs::remove_dir_all(&data); // An interrupted run leaves its data.
     fs::create_dir_all(&data)?;

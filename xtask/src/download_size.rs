@@ -1,12 +1,12 @@
 //! Download sizes of the page and of the npm package.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
+use fs_err as fs;
 
-use crate::{compress, log};
+use crate::{compress, folder, log};
 
 /// Maximum compressed size of the whole page. It is a budget, which does not follow the real size.
 const LIMIT_BYTES: usize = 2_080_000;
@@ -56,7 +56,12 @@ pub(crate) fn report(dist: &Path) -> Result<()> {
 /// Prints the sizes by file type, and returns those of each file.
 pub(crate) fn table(folder: &Path) -> Result<BTreeMap<PathBuf, Size>> {
     let mut files = BTreeMap::new();
-    measure(folder, &mut files)?;
+    for file in folder::files(folder)? {
+        if !LINKED.iter().any(|linked| file.starts_with(linked)) {
+            let path = folder.join(file);
+            files.insert(path.clone(), sizes(&fs::read(path)?)?);
+        }
+    }
     let mut kinds: BTreeMap<String, Size> = BTreeMap::new();
     for (file, size) in &files {
         kinds.entry(kind_of(file)).or_default().add(*size);
@@ -85,22 +90,6 @@ fn row(kind: &str, size: Size) {
         log::bytes(size.gzip),
         log::bytes(size.brotli)
     ));
-}
-
-fn measure(dir: &Path, files: &mut BTreeMap<PathBuf, Size>) -> Result<()> {
-    let entries = fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
-    for entry in entries {
-        let path = entry?.path();
-        if path.is_dir() {
-            if !LINKED.iter().any(|folder| path.ends_with(folder)) {
-                measure(&path, files)?;
-            }
-            continue;
-        }
-        let size = sizes(&fs::read(&path)?)?;
-        files.insert(path, size);
-    }
-    Ok(())
 }
 
 fn sizes(bytes: &[u8]) -> Result<Size> {

@@ -5,10 +5,11 @@
 mod listing;
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
+use fs_err as fs;
+use walkdir::WalkDir;
 
 pub(crate) use self::listing::entries;
 use crate::process::Program;
@@ -24,39 +25,43 @@ pub(crate) fn repository_files(root: &Path) -> Result<BTreeSet<PathBuf>> {
     Ok(listed.split('\0').map(PathBuf::from).filter(|name| root.join(name).is_file()).collect())
 }
 
+/// Returns the files in a folder and its subfolders, in order and relative to it.
+pub(crate) fn files(folder: &Path) -> Result<BTreeSet<PathBuf>> {
+    let mut files = BTreeSet::new();
+    for entry in WalkDir::new(folder) {
+        let entry = entry?;
+        if !entry.file_type().is_dir() {
+            files.insert(entry.path().strip_prefix(folder)?.to_owned());
+        }
+    }
+    Ok(files)
+}
+
 /// Creates an empty folder. Removes an existing one with its content.
 pub(crate) fn empty(folder: &Path) -> Result<()> {
     if folder.exists() {
-        fs::remove_dir_all(folder).with_context(|| format!("cannot remove {}", folder.display()))?;
+        fs::remove_dir_all(folder)?;
     }
-    fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))
-}
-
-/// Returns the total size of the files in a folder and its subfolders, in bytes.
-pub(crate) fn size(folder: &Path) -> Result<usize> {
-    let mut total = 0;
-    for entry in fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))? {
-        let entry = entry?;
-        total += if entry.file_type()?.is_dir() {
-            size(&entry.path())?
-        } else {
-            usize::try_from(entry.metadata()?.len())?
-        };
-    }
-    Ok(total)
+    Ok(fs::create_dir_all(folder)?)
 }
 
 /// Copies a folder with its content.
 pub(crate) fn copy(from: &Path, into: &Path) -> Result<()> {
-    fs::create_dir_all(into).with_context(|| format!("cannot create {}", into.display()))?;
-    for entry in fs::read_dir(from).with_context(|| format!("cannot read {}", from.display()))? {
-        let entry = entry?;
-        let to = into.join(entry.file_name());
-        if entry.file_type()?.is_dir() {
-            copy(&entry.path(), &to)?;
-        } else {
-            fs::copy(entry.path(), &to).with_context(|| format!("cannot write {}", to.display()))?;
-        }
+    copy_some(from, &files(from)?, into)
+}
+
+/// Copies some files of a folder. The copies are newer than all earlier builds, which `fs::copy` does not ensure.
+pub(crate) fn copy_some(from: &Path, files: &BTreeSet<PathBuf>, into: &Path) -> Result<()> {
+    for file in files {
+        let copy = into.join(file);
+        fs::create_dir_all(copy.parent().unwrap_or(into))?;
+        fs::write(copy, fs::read(from.join(file))?)?;
     }
+    Ok(())
+}
+
+/// Copies a file into a folder.
+pub(crate) fn add(file: &Path, folder: &Path) -> Result<()> {
+    fs::copy(file, folder.join(file.file_name().context("the path has no file name")?))?;
     Ok(())
 }

@@ -8,6 +8,8 @@ mod conformance;
 mod crates;
 mod dist;
 mod download_size;
+#[cfg(test)]
+mod essay;
 mod folder;
 mod log;
 mod mutants;
@@ -25,12 +27,11 @@ mod site;
 mod steps;
 mod test_report;
 mod trials;
-mod workspace;
 
 use std::process::ExitCode;
 
 use anyhow::Result;
-use clap::{Parser, Subcommand};
+use clap::{Parser, Subcommand, ValueEnum as _};
 
 use crate::process::Output;
 use crate::project::Project;
@@ -138,10 +139,10 @@ fn run() -> Result<ExitCode> {
         Task::Serve { port, release: true } => {
             let toolbox = setup::ensure(&project, &Tool::PAGE)?;
             page::build(&project, &toolbox)?;
-            serve::serve(&serve::Site::of(&project), port, "/")?;
+            serve::serve(&project, port, "/")?;
         }
         Task::Test(selection) => return Ok(code(steps::run(&project, &selection)?)),
-        Task::Mutants { names } => return Ok(code(mutants::run(&project, &names)?)),
+        Task::Mutants { names } => mutants::run(&project, &names)?,
         Task::Bench { drag_against: None } => bench::run(&project)?,
         Task::Bench { drag_against: Some(other) } => bench::compare_drag(&project, &other)?,
         Task::Conformance { systems } => conformance::run(&project, &systems)?,
@@ -157,13 +158,13 @@ fn run() -> Result<ExitCode> {
             dist::figure(&project, &toolbox, &project.figure())?;
             book::build(&project, &toolbox, &project.figure(), &artifacts::command_line(&project)?, None)?;
             if serve {
-                serve::serve(&serve::Site::of(&project), 8080, serve::BOOK)?;
+                serve::serve(&project, 8080, serve::BOOK)?;
             }
         }
         Task::Site { address } => site::run(&project, address.as_deref())?,
         Task::Release { only_binary, tag } => release::run(&project, only_binary, tag.as_deref())?,
         Task::Setup { all } => {
-            let needs: &[Tool] = if all { &Tool::ALL } else { &Tool::PAGE };
+            let needs: &[Tool] = if all { Tool::value_variants() } else { &Tool::PAGE };
             let toolbox = setup::ensure(&project, needs)?;
             toolbox.lines().iter().for_each(log::line);
         }

@@ -1,9 +1,11 @@
 //! Builds the page with Trunk.
 
+use std::net::{Ipv4Addr, TcpStream};
+use std::thread;
 use std::time::Duration;
-use std::{fs, thread};
 
 use anyhow::{Context as _, Result};
+use fs_err as fs;
 
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
@@ -42,41 +44,31 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
     let needs = [Tool::WasmTarget, Tool::WasmBindgen, Tool::Trunk];
     let toolbox = Installer::beside(project, &needs, |installer| {
-        compile_for_development(project, &installer.wait_for(&[Tool::WasmTarget])?)?;
+        let toolbox = installer.wait_for(&[Tool::WasmTarget])?;
+        // The first build is not left to `trunk serve`, which would continue after a failure, without a page.
+        log::line("Building the page (on two cores: 5 to 7 minutes the first time)");
+        toolbox.compile(project, "web-dev", "fencepost-web", &["fencepost-web"])?;
         installer.wait_for(&needs)
     })?;
-    serve::with_book(&serve::Site::of(project), |book| trunk_serve(project, &toolbox, port, book))
+    trunk_serve(project, &toolbox, port)
 }
 
-/// Does the first build of `trunk serve`, which would continue after a failure, without a page.
-fn compile_for_development(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (on two cores: 5 to 7 minutes the first time)");
-    let watch = Stopwatch::start();
-    toolbox
-        .program(project, "cargo")
-        .args(["build", "--target=wasm32-unknown-unknown", "--profile=web-dev"])
-        .args(["--package=fencepost-web", "--bin=fencepost-web"])
-        .deadline_secs(3600)
-        .output(Output::Heartbeat)
-        .succeed()
-        .context("cannot build the page")?;
-    log::line(format!("      built in {}", log::duration(watch.elapsed())));
-    Ok(())
-}
-
-/// Runs Trunk's server, which passes requests for the book on to the address `book`.
-fn trunk_serve(project: &Project, toolbox: &Toolbox, port: u16, book: &str) -> Result<()> {
+fn trunk_serve(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
     let port = serve::listen(port)?.local_addr()?.port();
     let server = trunk(project, toolbox, "serve")
         .arg("--dist")
         .arg(project.target().join("serve"))
         .args(["--address", "127.0.0.1", "--port", &port.to_string(), "--serve-base", "/", "--no-spa"])
-        .args(["--proxy-backend", book, "--proxy-no-system-proxy"])
         .deadline_secs(u64::MAX / 2)
         .output(Output::Inherited);
     thread::scope(|scope| {
         let server = scope.spawn(|| server.succeed());
-        while !server.is_finished() && !serve::announce(port, "/") {
+        // Trunk listens once it has built the page.
+        while !server.is_finished() {
+            if TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok() {
+                serve::announce(port, "/");
+                break;
+            }
             thread::sleep(Duration::from_millis(100));
         }
         server.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map(drop)

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
+use crate::process::{Output, Program};
+
 /// Version of the workspace, of all crates and of the npm package.
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -25,6 +27,11 @@ impl Project {
             None => env::home_dir().context("no home directory: set HOME or XDG_CACHE_HOME")?.join(".cache"),
         };
         Ok(Self { root, cache: cache.join("fencepost"), may_install_system_packages })
+    }
+
+    /// Returns a command of Cargo in the working tree, which prints status lines. Its deadline only stops one that hangs.
+    pub(crate) fn cargo(&self, args: &[&str]) -> Program {
+        Program::new("cargo").args(args).dir(&self.root).deadline_secs(3600).output(Output::Heartbeat)
     }
 
     /// Returns the folder of tools at pinned versions. All clones share them, and the user's own
@@ -74,11 +81,6 @@ impl Project {
         self.root.join("target/book")
     }
 
-    /// Returns the folder of the built site.
-    pub(crate) fn site(&self) -> PathBuf {
-        self.root.join("target/site")
-    }
-
     /// Returns the folder of the built examples of embedded figures.
     pub(crate) fn examples(&self) -> PathBuf {
         self.root.join("target/examples")
@@ -87,10 +89,5 @@ impl Project {
     /// Returns the folder of the built page.
     pub(crate) fn dist(&self) -> PathBuf {
         self.root.join("dist")
-    }
-
-    /// Returns the folder of the files that a release publishes.
-    pub(crate) fn release_files(&self) -> PathBuf {
-        self.root.join("target/release-files")
     }
 }

@@ -1,9 +1,9 @@
 //! The site: the page with the book in `docs`, as files for any web server.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
+use fs_err as fs;
 use toml::Table;
 
 use crate::folder::{self, copy};
@@ -16,8 +16,9 @@ pub(crate) fn run(project: &Project, given_address: Option<&str>) -> Result<()> 
     let address = address(project, given_address)?;
     let toolbox = setup::ensure(project, &Tool::SITE)?;
     dist::figure(project, &toolbox, &project.figure())?;
-    assemble(project, &toolbox, &project.figure(), address.as_deref(), &project.site())?;
-    log::line(format!("The site is in {}", project.site().display()));
+    let site = project.target().join("site");
+    assemble(project, &toolbox, &project.figure(), address.as_deref(), &site)?;
+    log::line(format!("The site is in {}", site.display()));
     Ok(())
 }
 
@@ -73,14 +74,13 @@ fn checked(address: &str) -> Result<Option<String>> {
 /// Makes the address of the preview image absolute in all pages of a folder, which has this address.
 fn complete_previews(folder: &Path, address: &str) -> Result<()> {
     const IMAGE: &str = "<meta property=\"og:image\" content=\"";
-    for entry in fs::read_dir(folder)? {
-        let (name, path) = entry.map(|entry| (entry.file_name(), entry.path()))?;
-        if path.is_dir() {
-            complete_previews(&path, &format!("{address}{}/", name.to_string_lossy()))?;
-        } else if path.extension().is_some_and(|extension| extension == "html") {
-            let page = fs::read_to_string(&path)?.replace(IMAGE, &format!("{IMAGE}{address}"));
-            fs::write(&path, page).with_context(|| format!("cannot write {}", path.display()))?;
-        }
+    for file in
+        folder::files(folder)?.iter().filter(|file| file.extension().is_some_and(|kind| kind == "html"))
+    {
+        let folders: String =
+            file.parent().into_iter().flatten().map(|name| format!("{}/", name.display())).collect();
+        let path = folder.join(file);
+        fs::write(&path, fs::read_to_string(&path)?.replace(IMAGE, &format!("{IMAGE}{address}{folders}")))?;
     }
     Ok(())
 }

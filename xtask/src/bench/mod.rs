@@ -10,7 +10,7 @@ use anyhow::{Result, ensure};
 
 use crate::log;
 use crate::page;
-use crate::process::{Output, Program};
+use crate::process::Output;
 use crate::project::Project;
 use crate::setup::{self, Tool};
 use lines::Values;
@@ -44,12 +44,9 @@ pub(crate) fn compare_drag(project: &Project, other: &Path) -> Result<()> {
 /// Runs the criterion benchmarks of the tests crate.
 fn native(project: &Project) -> Result<Values> {
     log::line("Native benchmarks (criterion): about 25 minutes after the build");
-    let text = Program::new("cargo")
-        .args(["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
+    let text = project
+        .cargo(&["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
         .args(["--bench", "fixes", "--features", "bench"])
-        .dir(&project.root)
-        .deadline_secs(DEADLINE_SECS)
-        .output(Output::Heartbeat)
         .succeed()?;
     Ok(lines::read(&text))
 }
@@ -79,19 +76,14 @@ fn frames(project: &Project, other: Option<&Path>) -> Result<Vec<String>> {
     let toolbox = setup::ensure(project, &needs)?;
     page::build(project, &toolbox)?;
     log::line("The page in Chromium: up to 12 minutes after the build");
-    let tests = Program::new("cargo")
-        .args(["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
+    let tests = project
+        .cargo(&["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
         .args(["--", "--include-ignored", "--nocapture", "--test-threads=1"]);
     let tests = match other {
         Some(other) => tests.arg("a_move_is_measured").env("FENCEPOST_OTHER_DIST", other),
         None => tests.arg("measured"),
     };
-    let text = tests
-        .dir(&project.root)
-        .env("FENCEPOST_DIST", project.dist())
-        .deadline_secs(DEADLINE_SECS)
-        .output(Output::Heartbeat)
-        .succeed()?;
+    let text = tests.env("FENCEPOST_DIST", project.dist()).succeed()?;
     Ok(text
         .lines()
         .filter_map(|line| line.split_once("measured: "))

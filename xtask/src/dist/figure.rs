@@ -1,19 +1,17 @@
 //! Builds the figure that other pages embed: its WebAssembly module, style sheet and scripts.
 
-use std::fs;
-use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use flate2::Compression;
-use flate2::write::GzEncoder;
+use fs_err as fs;
 
 use super::stories::js_string;
 use super::wasm::Wasm;
 use crate::project::Project;
 use crate::setup::Toolbox;
+use crate::{compress, folder, log};
 
 pub(super) const PROGRAM: Wasm =
     Wasm { package: "fencepost-web", profile: "web", program: "fencepost-figure", name: "figure" };
@@ -46,20 +44,19 @@ const SCRIPTS: [&str; 7] = [
 ];
 
 /// Builds the figure into a folder, with all files that a page requests.
-pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
-    fs::create_dir_all(into).with_context(|| format!("cannot create {}", into.display()))?;
-    PROGRAM.compile(project, toolbox, &[])?;
-    PROGRAM.finish(project, toolbox, into)?;
-    let style: Result<Vec<String>> =
-        STYLES.iter().map(|name| read(&project.root.join("assets").join(name))).collect();
+pub(crate) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
+    log::line("Building the embeddable figure");
+    fs::create_dir_all(into)?;
+    PROGRAM.build(project, toolbox, into)?;
+    let style = STYLES.iter().map(|name| fs::read_to_string(project.root.join("assets").join(name)));
+    let style = js_string(&rem_to_px(&style.collect::<Result<String, _>>()?));
     let script = into.join("figure.js");
-    let style = js_string(&rem_to_px(&style?.concat()));
-    write(&script, &add_style(&read(&script)?, &style)?)?;
+    fs::write(&script, add_style(&fs::read_to_string(&script)?, &style)?)?;
     for name in SCRIPTS {
-        write(&into.join(name), &read(&project.root.join("npm").join(name))?)?;
+        folder::add(&project.root.join("npm").join(name), into)?;
     }
     for name in ["fencepost-figure.js", "fencepost-figure.css"] {
-        write(&into.join(name), &read(&project.root.join("crates/figure/assets").join(name))?)?;
+        folder::add(&project.root.join("crates/figure/assets").join(name), into)?;
     }
     Ok(())
 }
@@ -83,12 +80,8 @@ export const style = {style};
 
 /// Writes the module as a script too, compressed and in Base64, for tools that can't copy files.
 pub(super) fn inline(folder: &Path) -> Result<()> {
-    let program = folder.join("figure_bg.wasm");
-    let program = fs::read(&program).with_context(|| format!("cannot read {}", program.display()))?;
-    let mut zipped = GzEncoder::new(Vec::new(), Compression::best());
-    zipped.write_all(&program)?;
-    let text = BASE64_STANDARD.encode(zipped.finish()?);
-    write(&folder.join("figure-inline.js"), &format!("export default '{text}';\n"))
+    let text = BASE64_STANDARD.encode(compress::gzip(&fs::read(folder.join("figure_bg.wasm"))?)?);
+    Ok(fs::write(folder.join("figure-inline.js"), format!("export default '{text}';\n"))?)
 }
 
 /// Converts `rem` to pixels, because the surrounding page can have any root font size.
@@ -106,14 +99,6 @@ fn rem_to_px(style: &str) -> String {
         rest = after;
     }
     out + rest
-}
-
-fn read(path: &Path) -> Result<String> {
-    fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
-}
-
-fn write(path: &Path, text: &str) -> Result<()> {
-    fs::write(path, text).with_context(|| format!("cannot write {}", path.display()))
 }
 
 #[cfg(test)]

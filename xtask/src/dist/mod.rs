@@ -8,13 +8,14 @@ mod stories;
 mod trial;
 mod wasm;
 
-use std::path::{Path, PathBuf};
-
 use anyhow::Result;
 
-use crate::log::{self, Stopwatch};
+use crate::log;
 use crate::project::Project;
 use crate::setup::Toolbox;
+pub(crate) use figure::build as figure;
+pub(crate) use package::packed;
+pub(crate) use trial::test;
 use wasm::Wasm;
 
 const HEADLESS: Wasm = Wasm {
@@ -26,42 +27,23 @@ const HEADLESS: Wasm = Wasm {
 
 /// Compiles the programs of the package and the page.
 pub(crate) fn compile_with_page(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    figure::PROGRAM.compile(project, toolbox, &["fencepost-web"])?;
-    HEADLESS.compile(project, toolbox, &[])
+    let Wasm { profile, package, program, .. } = figure::PROGRAM;
+    // Cargo links both programs of the package at the same time.
+    toolbox.compile(project, profile, package, &[program, "fencepost-web"])?;
+    toolbox.compile(project, HEADLESS.profile, HEADLESS.package, &[HEADLESS.program])
 }
 
 /// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    let folder = package::empty(project)?;
+    let folder = project.package();
+    crate::folder::empty(&folder)?;
     log::line("Building the npm package (about seven minutes the first time)");
-    let watch = Stopwatch::start();
-    HEADLESS.compile(project, toolbox, &[])?;
-    HEADLESS.finish(project, toolbox, &folder)?;
-    log::line(format!("      built in {}", log::duration(watch.elapsed())));
+    HEADLESS.build(project, toolbox, &folder)?;
     figure(project, toolbox, &folder)?;
     figure::inline(&folder)?;
     package::fill(project, &folder)?;
-    let packed = package::pack(project, &folder)?;
+    package::pack(project, &folder)?;
     size::report(&folder)?;
-    log::line(format!("Packed: {}", packed.display()));
-    Ok(())
-}
-
-/// Installs the archive in a new project, and compares it there with the command line at `command`.
-pub(crate) fn test(project: &Project, command: &Path) -> Result<()> {
-    trial::run(project, &packed(project), command)
-}
-
-/// Returns the path of the archive that [`build`] creates.
-pub(crate) fn packed(project: &Project) -> PathBuf {
-    package::archive(project)
-}
-
-/// Builds the files that a page with figures requests into a folder.
-pub(crate) fn figure(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
-    log::line("Building the embeddable figure");
-    let watch = Stopwatch::start();
-    figure::build(project, toolbox, into)?;
-    log::line(format!("      built in {}", log::duration(watch.elapsed())));
+    log::line(format!("Packed: {}", packed(project).display()));
     Ok(())
 }

@@ -1,9 +1,9 @@
 //! The npm package's folder and its archive.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
+use fs_err as fs;
 
 use super::stories;
 use crate::folder;
@@ -13,19 +13,12 @@ use crate::project::{Project, VERSION};
 /// Files from other folders to include in the package.
 const FROM_ELSEWHERE: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "assets/schema/scenario.schema.json"];
 
-/// Creates an empty folder for the package.
-pub(super) fn empty(project: &Project) -> Result<PathBuf> {
-    let folder = project.package();
-    folder::empty(&folder)?;
-    Ok(folder)
-}
-
 /// Adds the handwritten files, the files from other folders, the built-in scenarios and the
 /// version.
 pub(super) fn fill(project: &Project, folder: &Path) -> Result<()> {
-    for path in crate::folder::entries(project.root.join("npm"))? {
+    for path in folder::entries(project.root.join("npm"))? {
         if path.is_file() {
-            copy(&path, folder)?;
+            folder::add(&path, folder)?;
         }
     }
     // TypeScript chooses the types for CommonJS by the file extension.
@@ -33,7 +26,7 @@ pub(super) fn fill(project: &Project, folder: &Path) -> Result<()> {
         fs::copy(folder.join(format!("{name}.d.ts")), folder.join(format!("{name}.d.cts")))?;
     }
     for file in FROM_ELSEWHERE {
-        copy(&project.root.join(file), folder)?;
+        folder::add(&project.root.join(file), folder)?;
     }
     fs::write(folder.join("stories.js"), stories::module(&project.root.join("crates/scenario/stories"))?)?;
     npm(folder)?.args(["pkg", "set"]).arg(format!("version={VERSION}")).succeed()?;
@@ -41,14 +34,12 @@ pub(super) fn fill(project: &Project, folder: &Path) -> Result<()> {
 }
 
 /// Creates the archive that `npm publish` would upload.
-pub(super) fn pack(project: &Project, folder: &Path) -> Result<PathBuf> {
-    npm(folder)?.args(["pack", "--silent", "--pack-destination"]).arg(project.npm()).succeed()?;
-    let packed = archive(project);
-    packed.exists().then_some(packed).context("npm created no archive")
+pub(super) fn pack(project: &Project, folder: &Path) -> Result<()> {
+    npm(folder)?.args(["pack", "--silent", "--pack-destination"]).arg(project.npm()).succeed().map(drop)
 }
 
 /// Returns the path of the archive.
-pub(super) fn archive(project: &Project) -> PathBuf {
+pub(crate) fn packed(project: &Project) -> PathBuf {
     project.npm().join(format!("fencepost-{VERSION}.tgz"))
 }
 
@@ -56,10 +47,4 @@ pub(super) fn archive(project: &Project) -> PathBuf {
 pub(super) fn npm(folder: &Path) -> Result<Program> {
     let npm = which::which("npm").context("npm not found; install Node.js")?;
     Ok(Program::new(npm).dir(folder).env("npm_config_update_notifier", "false").deadline_secs(120))
-}
-
-fn copy(file: &Path, folder: &Path) -> Result<()> {
-    let name = file.file_name().context("the path has no file name")?;
-    fs::copy(file, folder.join(name)).with_context(|| format!("cannot copy {}", file.display()))?;
-    Ok(())
 }

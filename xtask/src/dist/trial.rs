@@ -5,21 +5,20 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use super::package::npm;
+use super::package::{npm, packed};
 use crate::folder;
 use crate::process::{Output, Program};
 use crate::project::Project;
 
-/// Installs the archive in a new project and runs `npm/test` there.
-pub(super) fn run(project: &Project, packed: &Path, command: &Path) -> Result<()> {
+/// Installs the archive in a new project, and runs `npm/test` there, which compares it with the command line at `command`.
+pub(crate) fn test(project: &Project, command: &Path) -> Result<()> {
     let node = which::which("node").context("node not found; install Node.js")?;
     let folder = project.npm().join("trial");
     folder::empty(&folder)?;
     fs::write(folder.join("package.json"), "{ \"type\": \"module\", \"private\": true }\n")?;
-    npm(&folder)?.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(packed).succeed()?;
-    for path in crate::folder::entries(project.root.join("npm/test"))? {
-        let name = path.file_name().context("the path has no file name")?;
-        fs::copy(&path, folder.join(name))?;
+    npm(&folder)?.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(packed(project)).succeed()?;
+    for path in folder::entries(project.root.join("npm/test"))? {
+        folder::add(&path, &folder)?;
     }
     Program::new(node)
         .args(["--test", "--test-reporter=spec"])

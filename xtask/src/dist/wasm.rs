@@ -2,14 +2,12 @@
 
 use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 
 use crate::log;
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::setup::{Tool, Toolbox};
-
-const TRIPLE: &str = "wasm32-unknown-unknown";
+use crate::setup::{TRIPLE, Tool, Toolbox};
 
 /// WebAssembly features that the compiler uses. The page has the same list (`index.html`).
 const FEATURES: [&str; 7] = [
@@ -55,10 +53,12 @@ pub(crate) struct Wasm {
 }
 
 impl Wasm {
-    /// Writes the compiled module into a folder, optimized and with its script.
-    pub(crate) fn finish(&self, project: &Project, toolbox: &Toolbox, folder: &Path) -> Result<()> {
+    /// Compiles the module, and writes it into a folder, optimized and with its script.
+    pub(crate) fn build(&self, project: &Project, toolbox: &Toolbox, folder: &Path) -> Result<()> {
+        toolbox.compile(project, self.profile, self.package, &[self.program])?;
         let built =
             project.wasm_target().join(TRIPLE).join(self.profile).join(format!("{}.wasm", self.program));
+        let run = |program: Program| program.deadline_secs(600).output(Output::Heartbeat).succeed().map(drop);
         run(toolbox
             .program(project, "wasm-bindgen")
             .args(["--target", "web", "--no-typescript", "--out-name", self.name])
@@ -75,28 +75,4 @@ impl Wasm {
         let opt = toolbox.program(project, "wasm-opt").args(FEATURES).arg("-Os").args(SMALL);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
-
-    /// Compiles the module. Cargo links the `other_programs` of its package at the same time.
-    pub(crate) fn compile(
-        &self,
-        project: &Project,
-        toolbox: &Toolbox,
-        other_programs: &[&str],
-    ) -> Result<()> {
-        toolbox
-            .program(project, "cargo")
-            .args(["build", "--target", TRIPLE, "--profile", self.profile])
-            .args(["--package", self.package, "--bin", self.program])
-            .args(other_programs.iter().map(|program| format!("--bin={program}")))
-            .deadline_secs(3600)
-            .output(Output::Heartbeat)
-            .succeed()
-            .context("cannot compile the WebAssembly")?;
-        Ok(())
-    }
-}
-
-fn run(program: Program) -> Result<()> {
-    program.deadline_secs(600).output(Output::Heartbeat).succeed()?;
-    Ok(())
 }

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
+use fs_err as fs;
 
 use super::functions::{Function, functions};
 use super::list::Mutant;
@@ -49,14 +49,14 @@ impl CombinedBuild {
     }
 
     pub(super) fn write(&self, workspace: &Path) -> Result<()> {
-        write(workspace, &self.combined)
+        self.combined.iter().try_for_each(|(file, text)| Ok(fs::write(workspace.join(file), text)?))
     }
 
     /// Restores the original files, so that each mutant gets its own build.
     pub(super) fn split(&mut self, workspace: &Path) -> Result<()> {
         self.is_combined.fill(false);
         self.combined.clone_from(&self.originals);
-        write(workspace, &self.originals)
+        self.write(workspace)
     }
 
     pub(super) fn has(&self, number: usize) -> bool {
@@ -67,13 +67,6 @@ impl CombinedBuild {
     pub(super) fn texts(&self, file: &str) -> (&str, &str) {
         (&self.originals[file], &self.combined[file])
     }
-}
-
-fn write(workspace: &Path, texts: &BTreeMap<String, String>) -> Result<()> {
-    for (file, text) in texts {
-        fs::write(workspace.join(file), text).with_context(|| format!("cannot write {file}"))?;
-    }
-    Ok(())
 }
 
 /// Adds the mutants with these numbers to `original`. Returns the new text and the numbers of the
@@ -114,7 +107,6 @@ fn combine(original: &str, mutants: &[Mutant], numbers: &[usize]) -> Result<(Str
 
 #[cfg(test)]
 mod tests {
-    use super::super::list::Arguments;
     use super::*;
 
     fn mutant(find: &str, replace: &str) -> Mutant {
@@ -125,7 +117,7 @@ mod tests {
             function: None,
             find: find.to_owned(),
             replace: replace.to_owned(),
-            test: Arguments::Line(String::new()),
+            test: "-p x".to_owned().try_into().unwrap(),
         }
     }
 

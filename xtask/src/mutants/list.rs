@@ -13,7 +13,7 @@ use super::functions::{Function, functions, locate};
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct List {
-    #[serde(default, alias = "mutants")]
+    #[serde(default)]
     mutant: Vec<Mutant>,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Mutant {
     pub(super) find: String,
     pub(super) replace: String,
     /// Arguments of `cargo test` that run the test of the rule.
-    pub(super) test: Arguments,
+    pub(super) test: Test,
 }
 
 impl Mutant {
@@ -51,44 +51,34 @@ impl Mutant {
     }
 }
 
-/// `"-p fencepost-locks fence"` or `["-p", "fencepost-locks", "fence"]`.
-#[derive(Deserialize, Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(untagged)]
-pub(super) enum Arguments {
-    Line(String),
-    List(Vec<String>),
-}
-
-impl Arguments {
-    pub(super) fn words(&self) -> Vec<String> {
-        match self {
-            Self::Line(line) => line.split_whitespace().map(str::to_owned).collect(),
-            Self::List(words) => words.clone(),
-        }
-    }
-
-    /// Separates the arguments for cargo from those for the test program.
-    pub(super) fn parse(&self) -> Result<Test> {
-        let words = self.words();
-        let (package, target, filters) = match words.as_slice() {
-            [p, package, test, target, filters @ ..] if p == "-p" && test == "--test" => {
-                (package, format!("--test={target}"), filters)
-            }
-            [p, package, filters @ ..] if p == "-p" => (package, "--tests".to_owned(), filters),
-            _ => bail!("expected `-p PACKAGE [--test TARGET] [FILTER]...`, found `{}`", words.join(" ")),
-        };
-        let filters = filters.iter().filter(|word| *word != "--").cloned().collect();
-        Ok(Test { package: package.clone(), target, filters })
-    }
-}
-
-/// The tests that must catch a mutant.
-#[derive(Debug, PartialEq, Eq)]
+/// The tests that must catch a mutant, written as `-p PACKAGE [--test TARGET] [FILTER]...`.
+#[derive(Deserialize, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(try_from = "String")]
 pub(super) struct Test {
     pub(super) package: String,
     /// Option of cargo that selects the test programs.
     pub(super) target: String,
     pub(super) filters: Vec<String>,
+}
+
+impl TryFrom<String> for Test {
+    type Error = anyhow::Error;
+
+    fn try_from(line: String) -> Result<Self> {
+        let words: Vec<&str> = line.split_whitespace().filter(|word| *word != "--").collect();
+        let (package, target, filters) = match words[..] {
+            ["-p", package, "--test", target, ref filters @ ..] => {
+                (package, format!("--test={target}"), filters)
+            }
+            ["-p", package, ref filters @ ..] => (package, "--tests".to_owned(), filters),
+            _ => bail!("expected `-p PACKAGE [--test TARGET] [FILTER]...`"),
+        };
+        Ok(Self {
+            package: package.into(),
+            target,
+            filters: filters.iter().map(|&filter| filter.into()).collect(),
+        })
+    }
 }
 
 /// Reads all lists in a folder, sorted by file name.
@@ -124,7 +114,7 @@ mod tests {
 
     #[test]
     fn filters_are_for_the_test_program() {
-        let parse = |line: &str| Arguments::Line(line.into()).parse();
+        let parse = |line: &str| Test::try_from(line.to_owned());
         let expected = Test {
             package: "x".into(),
             target: "--test=all".into(),
@@ -136,13 +126,9 @@ mod tests {
     }
 
     #[test]
-    fn tests_are_a_line_or_a_list() {
+    fn names_are_unique() {
         let common = "name = \"n\"\nwhy = \"w\"\nfile = \"f\"\nfind = \"a\"\nreplace = \"b\"\n";
-        for test in ["\"-p x  y\"", "[\"-p\", \"x\", \"y\"]"] {
-            let mutants = parse(&format!("[[mutant]]\n{common}test = {test}\n")).unwrap();
-            assert_eq!(mutants[0].test.words(), ["-p", "x", "y"]);
-        }
-        let twice = format!("[[mutant]]\n{common}test = \"y\"\n").repeat(2);
+        let twice = format!("[[mutant]]\n{common}test = \"-p x\"\n").repeat(2);
         assert!(check_unique_names(&parse(&twice).unwrap()).unwrap_err().to_string().contains("two mutants"));
     }
 }

@@ -10,12 +10,12 @@ mod trial;
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use rayon::prelude::*;
 
+use crate::folder;
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
-use crate::workspace;
 use list::Mutant;
 use trial::{Trials, Verdict};
 
@@ -32,19 +32,18 @@ pub(crate) fn outdated(root: &Path) -> Result<Vec<(String, String)>> {
     Ok(outdated)
 }
 
-/// Tests the mutants whose names contain one of `wanted` (all if `wanted` is empty). Returns true
-/// if all were caught.
-pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<bool> {
+/// Tests the mutants whose names contain one of `wanted` (all if `wanted` is empty). Fails if one is not caught.
+pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<()> {
     let mutants: Vec<Mutant> = list::read(&project.root.join("tests/mutants"))?
         .into_iter()
         .filter(|mutant| wanted.is_empty() || wanted.iter().any(|name| mutant.name.contains(name.as_str())))
         .collect();
-    if mutants.is_empty() {
-        bail!("no mutant in tests/mutants has such a name");
-    }
+    ensure!(!mutants.is_empty(), "no mutant in tests/mutants has such a name");
 
     let home = project.root.join("target/mutants");
-    let copy = workspace::copy(&project.root, &home.join("work"))?;
+    let copy = home.join("work");
+    folder::empty(&copy)?;
+    folder::copy_some(&project.root, &folder::repository_files(&project.root)?, &copy)?;
     let mut trials = Trials::new(copy, home.join("target"), &mutants)?;
     log::line(format!("{} mutants; running their tests without mutants first", mutants.len()));
     trials.prepare(&mutants)?;
@@ -66,5 +65,6 @@ pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<bool> {
     let caught =
         built.into_par_iter().filter(is_caught).count() + alone.into_iter().filter(is_caught).count();
     log::line(format!("{caught} of {} mutants caught", mutants.len()));
-    Ok(caught == mutants.len())
+    ensure!(caught == mutants.len(), "a mutant was not caught");
+    Ok(())
 }

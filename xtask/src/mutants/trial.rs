@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, ensure};
 use rayon::prelude::*;
 
 use super::combined_build::{self, CombinedBuild};
-use super::list::{Arguments, Mutant, Test};
+use super::list::{Mutant, Test};
 use crate::artifacts::{self, Artifact};
 use crate::log;
 use crate::process::{Priority, Program, ProgramResult};
@@ -70,7 +70,7 @@ impl Trials {
     /// Creates the shared build, and runs each test without mutants. A test that fails anyway, or a
     /// filter that matches no test, would prove nothing.
     pub(super) fn prepare(&mut self, mutants: &[Mutant]) -> Result<()> {
-        let tests: BTreeSet<&Arguments> = mutants.iter().map(|mutant| &mutant.test).collect();
+        let tests: BTreeSet<&Test> = mutants.iter().map(|mutant| &mutant.test).collect();
         let tests = Vec::from_iter(tests);
         self.combined_build.write(&self.workspace)?;
         self.shared = self.build(&tests).or_else(|error| {
@@ -81,7 +81,7 @@ impl Trials {
             self.build(&tests)
         })?;
         tests.par_iter().try_for_each(|test| {
-            let line = test.words().join(" ");
+            let line = format!("-p {} {} -- {}", test.package, test.target, test.filters.join(" "));
             let mut passed = 0;
             for program in commands(&self.shared, test)? {
                 let text = program
@@ -115,11 +115,11 @@ impl Trials {
     }
 
     /// Builds the programs of the tests, with one call of cargo for each target.
-    fn build(&self, tests: &[&Arguments]) -> Result<Programs> {
+    fn build(&self, tests: &[&Test]) -> Result<Programs> {
         let mut packages: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for test in tests {
-            let Test { package, target, .. } = test.parse()?;
-            packages.entry(target).or_default().insert(format!("--package={package}"));
+            let Test { package, target, .. } = test;
+            packages.entry(target.clone()).or_default().insert(format!("--package={package}"));
         }
         let build = |(target, packages): (String, BTreeSet<String>)| {
             let cargo = Program::new("cargo").args(["test", "--no-run", &target]).args(packages);
@@ -132,7 +132,7 @@ impl Trials {
     }
 }
 
-fn verdict(programs: &Programs, test: &Arguments, number: usize) -> Result<Verdict> {
+fn verdict(programs: &Programs, test: &Test, number: usize) -> Result<Verdict> {
     for program in commands(programs, test)? {
         let verdict = Verdict::of(&program.env(combined_build::MUTANT_VARIABLE, number.to_string()).run()?);
         if verdict != Verdict::Survived {
@@ -143,14 +143,14 @@ fn verdict(programs: &Programs, test: &Arguments, number: usize) -> Result<Verdi
 }
 
 /// Returns the commands that `cargo test` would run for these arguments.
-fn commands(programs: &Programs, test: &Arguments) -> Result<Vec<Program>> {
-    let Test { package, target, filters } = test.parse()?;
+fn commands(programs: &Programs, test: &Test) -> Result<Vec<Program>> {
+    let Test { package, target, filters } = test;
     let command = |artifact: &Artifact| {
-        let program = artifact.command(Priority::Normal)?.args(&filters);
+        let program = artifact.command(Priority::Normal)?.args(filters);
         // Backtraces take longer than most of these tests.
         Ok(program.env("RUST_BACKTRACE", "0").deadline_secs(TEST_DEADLINE_SECS))
     };
-    programs[&target].iter().filter(|artifact| artifact.is_of(&package)).map(command).collect()
+    programs[target].iter().filter(|artifact| artifact.is_of(package)).map(command).collect()
 }
 
 #[cfg(test)]

@@ -1,6 +1,5 @@
 //! The command line for this system, as an archive.
 
-use std::collections::BTreeSet;
 use std::env::consts::EXE_SUFFIX;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -12,7 +11,7 @@ use tar::{Builder, HeaderMode};
 
 use crate::folder;
 use crate::log::{self, Stopwatch};
-use crate::process::{Output, Program};
+use crate::process::Program;
 use crate::project::{Project, VERSION};
 
 /// Files next to the programs.
@@ -32,13 +31,10 @@ const GLIBC_MINOR_MAX: u32 = 34;
 pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Result<()> {
     log::line("Building the command line (about five minutes the first time)");
     let watch = Stopwatch::start();
-    Program::new("cargo")
-        .args(["build", "--release", "--locked"])
+    project
+        .cargo(&["build", "--release", "--locked"])
         .args(PROGRAMS.iter().flat_map(|(package, _)| ["--package", package]))
-        .dir(&project.root)
         .env("CARGO_TARGET_DIR", project.target())
-        .deadline_secs(3600)
-        .output(Output::Heartbeat)
         .succeed()
         .context("cannot build the command line")?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
@@ -48,6 +44,10 @@ pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Resul
     let mut archive = Builder::new(GzEncoder::new(archive, Compression::best()));
     // Without the user and the times of the files.
     archive.mode(HeaderMode::Deterministic);
+    let mut pack = |file: &Path, folder: &str| {
+        let to = Path::new(&name).join(folder).join(file.file_name().unwrap_or_default());
+        archive.append_path_with_name(file, to).with_context(|| format!("cannot pack {}", file.display()))
+    };
     let programs =
         PROGRAMS.iter().map(|(_, name)| project.target().join(format!("release/{name}{EXE_SUFFIX}")));
     for file in FILES.iter().map(|file| project.root.join(file)).chain(programs) {
@@ -56,35 +56,25 @@ pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Resul
             ensure!(!is_published, "{problem}; build the release on Debian 12");
             log::line(format!("      Warning: {problem}"));
         }
-        let to = Path::new(&name).join(file.file_name().context("the path has no file name")?);
-        archive
-            .append_path_with_name(&file, to)
-            .with_context(|| format!("cannot pack {}", file.display()))?;
+        pack(&file, "")?;
     }
-    for page in man_pages(project)? {
-        let to = Path::new(&name).join("man1").join(page.file_name().context("the path has no file name")?);
-        archive
-            .append_path_with_name(&page, to)
-            .with_context(|| format!("cannot pack {}", page.display()))?;
-    }
+    man_pages(project)?.iter().try_for_each(|page| pack(page, "man1"))?;
     archive.into_inner()?.finish()?;
     Ok(())
 }
 
 /// Lets the built command write its man pages. Returns them sorted, so that the archive is the same each time.
-fn man_pages(project: &Project) -> Result<BTreeSet<PathBuf>> {
+fn man_pages(project: &Project) -> Result<Vec<PathBuf>> {
     let pages = project.target().join("release/man1");
     folder::empty(&pages)?;
     let command = project.target().join(format!("release/fencepost{EXE_SUFFIX}"));
     Program::new(command).arg("man").arg(&pages).succeed().context("cannot write the man pages")?;
-    fs::read_dir(&pages)?.map(|entry| Ok(entry?.path())).collect()
+    Ok(folder::entries(pages)?)
 }
 
 /// Returns the target triple of this system.
 fn host() -> Result<String> {
-    let version = Program::new("rustc").arg("-vV").succeed()?;
-    let host = version.lines().find_map(|line| line.strip_prefix("host: "));
-    Ok(host.context("`rustc -vV` does not print the host")?.to_owned())
+    Ok(Program::new("rustc").args(["--print", "host-tuple"]).succeed()?.trim().to_owned())
 }
 
 /// Returns the highest N of the symbol versions `GLIBC_2.N` in a program, and in the libraries that it embeds.

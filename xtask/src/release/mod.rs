@@ -2,10 +2,10 @@
 
 mod binary;
 
-use std::fs;
 use std::path::Path;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
+use fs_err as fs;
 use sha2::{Digest as _, Sha256};
 
 use crate::log::{self, Stopwatch};
@@ -27,32 +27,20 @@ pub(crate) fn run(project: &Project, only_binary: bool, tag: Option<&str>) -> Re
         bail!("the tag is {tag}, but the version in Cargo.toml is {VERSION}");
     }
     let watch = Stopwatch::start();
-    let into = project.release_files();
+    let into = project.target().join("release-files");
     folder::empty(&into)?;
     binary::build(project, &into, tag.is_some())?;
     if !only_binary {
-        crates(project, &into)?;
+        log::line("Packaging the crates");
+        crates::package(project)?.iter().try_for_each(|archive| folder::add(archive, &into))?;
         site_and_npm_package(project, &into)?;
     }
-    let files = checksums(&into)?;
     log::line(format!(
         "\nFencepost {VERSION}, built in {}: {}",
         log::duration(watch.elapsed()),
         into.display()
     ));
-    for (name, size) in files {
-        log::line(format!("{:>12}  {name}", log::bytes(size)));
-    }
-    Ok(())
-}
-
-fn crates(project: &Project, into: &Path) -> Result<()> {
-    log::line("Packaging the crates");
-    for archive in crates::package(project)? {
-        let name = archive.file_name().context("the path has no file name")?;
-        add(&archive, &into.join(name))?;
-    }
-    Ok(())
+    write_checksums(&into)
 }
 
 /// Builds the npm package and the site: the page, and the book in `docs`.
@@ -61,34 +49,19 @@ fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
     let toolbox = setup::ensure(project, &Tool::SITE)?;
     dist::build(project, &toolbox)?;
     dist::test(project, &crate::artifacts::command_line(project)?)?;
-    add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
+    fs::copy(dist::packed(project), into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
     site::assemble(project, &toolbox, &project.package(), address.as_deref(), &into.join("site"))
 }
 
-fn add(file: &Path, to: &Path) -> Result<()> {
-    fs::copy(file, to).with_context(|| format!("cannot copy {}", file.display()))?;
-    Ok(())
-}
-
-/// Writes the checksums of all files in the folder, without its subfolders. Returns the names and
-/// sizes, with the total size of each subfolder.
-fn checksums(folder: &Path) -> Result<Vec<(String, usize)>> {
+/// Writes the checksums of all files in the folder, without its subfolders, and prints their sizes.
+fn write_checksums(folder: &Path) -> Result<()> {
     let mut sums = String::new();
-    let mut sizes = Vec::new();
-    let mut entries = fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
-        let name = entry.file_name().to_string_lossy().into_owned();
-        if entry.file_type()?.is_dir() {
-            sizes.push((format!("{name}/"), folder::size(&entry.path())?));
-            continue;
-        }
-        let bytes = fs::read(entry.path())?;
+    for file in folder::entries(folder)?.iter().filter(|path| path.is_file()) {
+        let (name, bytes) = (file.strip_prefix(folder)?.display(), fs::read(file)?);
         sums += &format!("{}  {name}\n", hex::encode(Sha256::digest(&bytes)));
-        sizes.push((name, bytes.len()));
+        log::line(format!("{:>12}  {name}", log::bytes(bytes.len())));
     }
-    fs::write(folder.join(CHECKSUMS), sums).with_context(|| format!("cannot write {CHECKSUMS}"))?;
-    Ok(sizes)
+    Ok(fs::write(folder.join(CHECKSUMS), sums)?)
 }
 
 #[cfg(test)]
@@ -102,8 +75,7 @@ mod tests {
         for (file, text) in [("b", "abc"), ("a", ""), ("site/index.html", "page")] {
             fs::write(folder.path().join(file), text).unwrap();
         }
-        let sizes = checksums(folder.path()).unwrap();
-        assert_eq!(sizes, [("a".into(), 0), ("b".into(), 3), ("site/".into(), 4)]);
+        write_checksums(folder.path()).unwrap();
         assert_eq!(
             fs::read_to_string(folder.path().join(CHECKSUMS)).unwrap(),
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855  a\n\

@@ -6,23 +6,10 @@ use std::path::{Path, PathBuf};
 
 use percent_encoding::percent_decode_str;
 
-pub(super) const HTML: &str = "text/html; charset=utf-8";
-
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum Answer {
-    File { bytes: Vec<u8>, mime: &'static str },
-    Missing,
-}
-
-/// Returns the file for `url`, which is the path and optional query of the request line.
-pub(super) fn find_file(root: &Path, url: &str) -> Answer {
-    let Some(path) = resolve(root, url) else {
-        return Answer::Missing;
-    };
-    match fs::read(&path) {
-        Ok(bytes) => Answer::File { bytes, mime: mime(&path) },
-        Err(_) => Answer::Missing,
-    }
+/// Returns the content and the MIME type of the file for `url`, which is the path and optional query of the request line.
+pub(super) fn find(root: &Path, url: &str) -> Option<(Vec<u8>, &'static str)> {
+    let path = resolve(root, url)?;
+    Some((fs::read(&path).ok()?, mime(&path)))
 }
 
 fn resolve(root: &Path, url: &str) -> Option<PathBuf> {
@@ -37,7 +24,11 @@ fn resolve(root: &Path, url: &str) -> Option<PathBuf> {
         file.push(part);
     }
     if file.is_dir() {
-        file.push("index.html");
+        // The essay of a page without the book has the second name.
+        file = ["index.html", "index.htm"]
+            .map(|name| file.join(name))
+            .into_iter()
+            .find(|index| index.exists())?;
     }
     // Rejects symbolic links that lead out of the folder.
     let real = file.canonicalize().ok()?;
@@ -48,7 +39,7 @@ fn resolve(root: &Path, url: &str) -> Option<PathBuf> {
 /// with `application/wasm`.
 fn mime(path: &Path) -> &'static str {
     match path.extension().and_then(|extension| extension.to_str()).unwrap_or_default() {
-        "html" => HTML,
+        "html" | "htm" => "text/html; charset=utf-8",
         "js" | "mjs" => "text/javascript; charset=utf-8",
         "css" => "text/css; charset=utf-8",
         "wasm" => "application/wasm",
@@ -80,10 +71,7 @@ mod tests {
     }
 
     fn get(root: &Path, url: &str) -> Option<(String, &'static str)> {
-        match find_file(root, url) {
-            Answer::File { bytes, mime } => Some((String::from_utf8(bytes).unwrap(), mime)),
-            Answer::Missing => None,
-        }
+        find(root, url).map(|(bytes, mime)| (String::from_utf8(bytes).unwrap(), mime))
     }
 
     #[test]

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result};
 use super::toolbox::Installation;
 use super::{cache, conda, trunk_archive};
 use crate::log;
-use crate::process::{Output, Program};
+use crate::process::Program;
 use crate::project::Project;
 
 pub(super) struct CargoTool {
@@ -31,7 +31,9 @@ impl CargoTool {
         // Use the user's own installation if it has the same version.
         let own = which::which(self.programs[0]).ok()?;
         let is_complete = self.programs.iter().all(|name| which::which(name).is_ok());
-        (is_complete && self.has_version(&own)).then_some(Installation::At(own))
+        let version = Program::new(&own).arg("--version").succeed().ok()?;
+        (is_complete && version.split_whitespace().nth(1) == Some(self.version))
+            .then_some(Installation::At(own))
     }
 
     pub(super) fn install(&self, project: &Project) -> Result<()> {
@@ -57,23 +59,17 @@ impl CargoTool {
         installed.is_ok()
     }
 
-    fn has_version(&self, program: &Path) -> bool {
-        let printed = Program::new(program).arg("--version").succeed();
-        printed.is_ok_and(|text| text.split_whitespace().nth(1) == Some(self.version))
-    }
-
     fn build(&self, project: &Project, home: &Path) -> Result<()> {
         // All tools share one directory, because they have many dependencies in common.
         static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
         let _turn = ONE_AT_A_TIME.lock();
         log::line(format!("      {}: building from source (2 to 4 minutes on two cores)", self.programs[0]));
-        Program::new("cargo")
-            .args(["install", "--root"])
+        project
+            .cargo(&["install", "--root"])
             .arg(home)
             .arg(format!("{}@{}", self.package, self.version))
             .args(self.options)
             .args(self.programs.iter().flat_map(|name| ["--bin", name]))
-            .dir(&project.root)
             .env("CARGO_TARGET_DIR", project.setup_target().join("tools"))
             // Without optimizations: compiling the tools takes minutes, running them only seconds.
             .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
@@ -81,9 +77,7 @@ impl CargoTool {
             .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
             .env("CARGO_PROFILE_RELEASE_DEBUG", "0")
             .env("CARGO_PROFILE_RELEASE_STRIP", "symbols")
-            .deadline_secs(3600)
             .label(self.package)
-            .output(Output::Heartbeat)
             .succeed()
             .context("building from source needs crates.io and a C compiler")?;
         Ok(())

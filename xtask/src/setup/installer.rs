@@ -5,6 +5,7 @@ use std::sync::OnceLock;
 use std::thread;
 
 use anyhow::{Result, ensure};
+use clap::ValueEnum as _;
 
 use super::toolbox::Installation;
 use super::{Tool, Toolbox};
@@ -22,7 +23,7 @@ impl<'a> Installer<'a> {
     /// Installs the tools that are missing while `work` runs. Returns when both have ended.
     pub(crate) fn beside<T>(project: &'a Project, needs: &[Tool], work: impl FnOnce(&Self) -> T) -> T {
         let found: BTreeMap<_, _> =
-            Tool::ALL.into_iter().filter_map(|tool| Some((tool, tool.find(project)?))).collect();
+            Tool::value_variants().iter().filter_map(|&tool| Some((tool, tool.find(project)?))).collect();
         let missing = needs.iter().filter(|tool| tool.is_available() && !found.contains_key(tool));
         let missing: BTreeMap<_, _> = missing.map(|&tool| (tool, OnceLock::new())).collect();
         if !missing.is_empty() {

@@ -20,6 +20,7 @@ use crate::project::Project;
 pub(crate) use installer::Installer;
 pub(crate) use tool::Tool;
 pub(crate) use toolbox::Toolbox;
+pub(crate) use wasm_target::TRIPLE;
 
 /// Finds or installs the tools. Fails if one of them is missing.
 pub(crate) fn ensure(project: &Project, needs: &[Tool]) -> Result<Toolbox> {

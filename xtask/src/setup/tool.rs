@@ -13,7 +13,7 @@ use crate::process;
 use crate::project::Project;
 
 /// A required tool beyond the Rust toolchain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 pub(crate) enum Tool {
     WasmTarget,
     WasmOpt,
@@ -73,23 +73,6 @@ impl Tool {
     /// Tools for building the page, the npm package and the book.
     pub(crate) const SITE: [Self; 5] =
         [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk, Self::MdBook];
-    /// All tools.
-    pub(crate) const ALL: [Self; 14] = [
-        Self::WasmTarget,
-        Self::WasmOpt,
-        Self::Axe,
-        Self::Eleventy,
-        Self::Linters,
-        Self::Chromium,
-        Self::Firefox,
-        Self::WebKit,
-        Self::WasmBindgen,
-        Self::Trunk,
-        Self::WasmTestRunner,
-        Self::WasmPack,
-        Self::MdBook,
-        Self::Geckodriver,
-    ];
 
     fn source(self) -> Source {
         // These have the latest versions that conda-forge has.

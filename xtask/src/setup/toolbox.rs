@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-use super::Tool;
-use crate::process::{self, Program};
+use super::{TRIPLE, Tool};
+use crate::process::{self, Output, Program};
 use crate::project::Project;
 
 /// The place of an installed tool.
@@ -68,6 +68,24 @@ impl Toolbox {
             .dir(&project.root)
             .env("PATH", &self.search_path)
             .env("CARGO_TARGET_DIR", project.wasm_target())
+    }
+
+    /// Compiles programs of a package to WebAssembly.
+    pub(crate) fn compile(
+        &self,
+        project: &Project,
+        profile: &str,
+        package: &str,
+        programs: &[&str],
+    ) -> Result<()> {
+        self.program(project, "cargo")
+            .args(["build", "--target", TRIPLE, "--profile", profile, "--package", package])
+            .args(programs.iter().flat_map(|program| ["--bin", program]))
+            .deadline_secs(3600)
+            .output(Output::Heartbeat)
+            .succeed()
+            .context("cannot compile the WebAssembly")?;
+        Ok(())
     }
 
     /// Returns a line for each tool with its place.

@@ -10,7 +10,7 @@ use crate::process::{Output, Program};
 use crate::project::Project;
 use crate::{folder, log};
 
-pub(super) const TRIPLE: &str = "wasm32-unknown-unknown";
+pub(crate) const TRIPLE: &str = "wasm32-unknown-unknown";
 
 pub(super) fn find(project: &Project) -> Option<Installation> {
     standard_library().map(Installation::At).or_else(|| debian_rust::find(project))

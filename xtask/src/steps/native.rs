@@ -37,14 +37,12 @@ pub(super) const WITH_NETWORK: [&str; 6] = [
 ];
 
 pub(super) fn fmt(context: &Context<'_>) -> Result<()> {
-    cargo(context, &["fmt", "--all", "--check"])
+    cargo_program(context, &["fmt", "--all", "--check"]).succeed().map(drop)
 }
 
 pub(super) fn rules(context: &Context<'_>) -> Result<()> {
-    if rules::check(&context.project.root)? {
-        return Ok(());
-    }
-    bail!("a project rule is violated")
+    ensure!(rules::check(&context.project.root)?, "a project rule is violated");
+    Ok(())
 }
 
 pub(super) fn clippy(context: &Context<'_>) -> Result<()> {
@@ -194,21 +192,9 @@ pub(super) fn package(context: &Context<'_>) -> Result<()> {
 }
 
 pub(super) fn mutants(context: &Context<'_>) -> Result<()> {
-    if mutants::run(context.project, &[])? {
-        return Ok(());
-    }
-    bail!("a mutant was not caught")
-}
-
-fn cargo(context: &Context<'_>, args: &[&str]) -> Result<()> {
-    cargo_program(context, args).succeed()?;
-    Ok(())
+    mutants::run(context.project, &[])
 }
 
 pub(super) fn cargo_program(context: &Context<'_>, args: &[&str]) -> Program {
-    Program::new("cargo")
-        .args(args)
-        .dir(&context.project.root)
-        .deadline_secs(DEADLINE_SECS)
-        .output(Output::Inherited)
+    context.project.cargo(args).output(Output::Inherited)
 }

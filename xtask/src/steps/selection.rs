@@ -15,7 +15,7 @@ pub(crate) struct Selection {
     #[arg(long, value_name = "STEP")]
     pub(super) skip: Vec<String>,
     /// Steps to run, or the groups `quick` (needs only Rust), `standard` (the other steps of CI), `deep`
-    /// (slow steps, which CI leaves out), `rest` (`standard` and `deep`) and `browser` [default: quick]
+    /// (slow steps, which CI leaves out) and `browser` [default: quick]
     #[arg(value_name = "STEP")]
     steps: Vec<String>,
     #[command(flatten)]
@@ -29,7 +29,7 @@ impl Selection {
         if let Some(unknown) = names.find(|name| !STEPS.iter().any(|step| is_named(name, step))) {
             let known: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
             bail!(
-                "unknown step `{unknown}`; use one of: quick, standard, deep, rest, browser, {}",
+                "unknown step `{unknown}`; use one of: quick, standard, deep, browser, {}",
                 known.join(", ")
             );
         }
@@ -61,7 +61,6 @@ fn is_named(name: &str, step: &Step) -> bool {
         "quick" => step.tier == Tier::Quick,
         "standard" => step.tier == Tier::Standard,
         "deep" => step.tier == Tier::Deep,
-        "rest" => step.tier != Tier::Quick,
         "browser" => step.needs_browser(),
         _ => step.name == name,
     }
@@ -96,8 +95,8 @@ mod tests {
     }
 
     #[test]
-    fn quick_and_rest_run_every_step_once() {
-        assert_eq!([chosen(""), chosen("rest")].concat(), chosen("--all"));
+    fn the_tiers_run_every_step_once() {
+        assert_eq!([chosen(""), chosen("standard deep")].concat(), chosen("--all"));
         assert_eq!(chosen("--all").len(), STEPS.len());
     }
 

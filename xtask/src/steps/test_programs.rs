@@ -4,11 +4,12 @@
 //! programs one after the other, and leave cores idle at the end of each.
 
 use std::cmp::Reverse;
+use std::env;
 use std::ffi::{OsStr, OsString};
-use std::sync::Mutex;
-use std::{env, thread};
 
 use anyhow::{Result, ensure};
+use rayon::ThreadPoolBuilder;
+use rayon::prelude::*;
 
 use super::native::DEADLINE_SECS;
 use crate::artifacts::Artifact;
@@ -34,22 +35,13 @@ pub(super) fn run(project: &Project, mut programs: Vec<Artifact>, priority: Prio
     programs.retain(Artifact::is_test);
     // The largest programs take the longest, so they start first.
     programs.sort_by_key(|program| Reverse(program.executable.metadata().map_or(0, |file| file.len())));
-    let (waiting, results) = (Mutex::new(programs.iter().zip(1..)), Mutex::new(Vec::new()));
-    let next = || waiting.lock().expect("no thread panics with the lock").next();
-    thread::scope(|scope| {
-        for _ in 0..AT_ONCE {
-            scope.spawn(|| {
-                while let Some((program, number)) = next() {
-                    let result =
-                        run_one(program, &format!("{number}/{}", programs.len()), &libraries, priority);
-                    results.lock().expect("no thread panics with the lock").push(result);
-                }
-            });
-        }
-    });
+    let run =
+        |(program, number)| run_one(program, &format!("{number}/{}", programs.len()), &libraries, priority);
+    let pool = ThreadPoolBuilder::new().num_threads(AT_ONCE).build()?;
+    let results: Vec<_> = pool.install(|| programs.iter().zip(1..).par_bridge().map(run).collect());
 
     let (mut passed, mut failed) = (0, Vec::new());
-    for result in results.into_inner().expect("no thread panics with the lock") {
+    for result in results {
         match result {
             Ok(count) => passed += count,
             Err(error) => failed.push(format!("{error:#}")),
