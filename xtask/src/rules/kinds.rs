@@ -22,7 +22,15 @@ const ENUMS: [(&str, &[&str]); 2] = [
             "crates/explore/src/questions/playground/",
         ],
     ),
-    ("StoreKind", &[]),
+    (
+        "StoreKind",
+        ("StoreKind", &[]),
+        [
+            "crates/stores/src/unfenced.rs",
+            "crates/live/src/command/check.rs",
+            "crates/explore/src/questions/playground/",
+        ],
+    ),
 ];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {

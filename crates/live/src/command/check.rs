@@ -2,8 +2,8 @@
 
 use document::limits::EFFECTS_MAX;
 use document::model::{
-    AdvisoryScope, Crash, Delay, Equal, Failover, FailureMode, Fault, FenceSwitch, Lock, Names, PacketLoss,
-    Partition, PausePoint, Pooler, Scenario, Step, StoreKind, Timestamps,
+    Crash, Delay, Failover, FailureMode, Fault, FenceSwitch, Lock, Names, PacketLoss, Partition, PausePoint,
+    Scenario, Step, StoreKind,
 };
 use locks::postgres_advisory::{AdvisoryScope, Pooler};
 use locks::postgres_row::Timestamps;

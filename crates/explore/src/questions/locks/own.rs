@@ -1,7 +1,7 @@
 //! The row with the user's document as it is, without its faults.
 
 use document::lint::requires_tokens;
-use document::model::{Client, FenceSwitch, Lock, Scenario, StoreKind, Wait, Worker};
+use document::model::{Client, FenceSwitch, Scenario, Wait, Worker};
 use document::remedies::RemedyKind;
 use document::{Document, Dur, Path, Problems, StoreKey};
 
