@@ -24,8 +24,7 @@ const ENUMS: [(&str, &[&str]); 2] = [
     ),
     (
         "StoreKind",
-        ("StoreKind", &[]),
-        [
+        &[
             "crates/stores/src/unfenced.rs",
             "crates/live/src/command/check.rs",
             "crates/explore/src/questions/playground/",

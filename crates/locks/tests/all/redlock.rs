@@ -172,7 +172,7 @@ fn a_try_that_lost_deletes_on_all_servers() {
     // B has n4 and n5; three servers reject it.
     let of_b = deletes(&run, b);
     assert_eq!(of_b[..5], [(502, 0), (502, 1), (502, 2), (502, 3), (502, 4)]);
-    assert_eq!(run.held_since(b), []);
+    assert_eq!(run.held_since(b), [0; 0]);
     assert_eq!(run.losses(a), []);
 }
 
@@ -195,7 +195,7 @@ fn a_late_set_is_cleaned_up_when_the_delete_comes_behind_it() {
         assert_eq!(keys(&run, 3), left, "a DEL that arrived earlier deleted nothing");
         run.until(12_100);
         assert_eq!(keys(&run, 3), 0, "the orphaned key lasts for a full lease");
-        assert_eq!(run.held_since(a), []);
+        assert_eq!(run.held_since(a), [0; 0]);
     }
 }
 
