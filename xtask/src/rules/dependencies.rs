@@ -27,7 +27,7 @@ const LAYERS: [Layer; 22] = [
     Layer {
         name: "document",
         dir: "crates/document",
-        below: &["derive", "kernel", "format", "locks", "stores"],
+        below: &["derive", "kernel", "format", "locks", "stores", "actors"],
     },
     Layer {
         name: "judge",

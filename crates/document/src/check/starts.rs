@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::Checker;
-use crate::model::{Feature, Step, Worker, visit};
+use crate::model::{Feature, Step, Worker, any_step};
 use format::base::Location;
 use format::values::duration::Dur;
 
@@ -23,11 +23,8 @@ impl Checker<'_> {
             self.report(location.key("every"), format!("{every} is too short: the minimum is {EVERY_MIN}"));
         }
         if resolved.every.is_some() && (raw.every.is_some() || raw.program.is_some()) {
-            let mut ends_job = false;
-            visit(resolved.program.as_deref().unwrap_or_default(), &mut |step| {
-                ends_job |= matches!(step, Step::Finish(_) | Step::Take(_));
-            });
-            if ends_job {
+            let ends_job = |step: &Step| step.finishes() || step.polled_store().is_some();
+            if any_step(resolved.program.as_deref().unwrap_or_default(), &ends_job) {
                 let message = "a job on a schedule has no end, so its program cannot have `finish` or `take`";
                 self.report_with_hint(location.key("every"), message, Some("remove these steps".to_owned()));
             }

@@ -6,7 +6,7 @@ use kernel::Span;
 use super::Checker;
 use crate::model::{
     Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, Store, TimeoutAction, Wait, WaitSupport,
-    Worker, kinds_with, visit, written_store,
+    Worker, kinds_with, visit,
 };
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;
@@ -110,7 +110,7 @@ impl Checker<'_> {
         };
         let mut journal = None;
         visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
-            journal = journal.or_else(|| written_store(step).filter(|name| is_journal(name)));
+            journal = journal.or_else(|| step.written_store().filter(|name| is_journal(name)));
         });
         if let Some(name) = journal {
             let message = format!(

@@ -1,13 +1,14 @@
 //! Renames processes, faults, locks and effects, together with everything that refers to them.
 
 use crate::document::{Document, Edit};
+use crate::model::{Named, Step};
 use format::base::text::singular;
 use format::base::{Location, LockKey, Owner, Path, Problem, StoreKey};
 use format::syntax::value::{Table, Value};
 use format::values::anchor;
 
 /// Keys whose values name a process or a host, or an event of a process.
-const REFERENCES: [&str; 22] = [
+const REFERENCES: [&str; 17] = [
     "name",
     "extends",
     "host",
@@ -25,11 +26,6 @@ const REFERENCES: [&str; 22] = [
     "to",
     "backup_of",
     "after",
-    "claim",
-    "read",
-    "take",
-    "write",
-    "finish",
 ];
 
 /// Keys of tables whose own keys are paths.
@@ -61,7 +57,7 @@ impl Document {
         }
         let text = |key: &str, text: &str| match anchor::parse(text) {
             _ if key == "contains" => replace_word(text, name, new),
-            _ if !REFERENCES.contains(&key) => None,
+            _ if !REFERENCES.contains(&key) && Step::named_by(key) != Some(Named::Store) => None,
             Ok(event) if event.subject == name => Some(format!("{new} {}", event.verb.name())),
             _ => (text == name).then(|| new.to_owned()),
         };
@@ -79,7 +75,8 @@ impl Document {
     /// Renames a lock.
     pub fn rename_lock(&mut self, name: &str, new: &str) -> Result<(), Problem> {
         let text = |key: &str, text: &str| {
-            (matches!(key, "acquire" | "release" | "lock") && text == name).then(|| new.to_owned())
+            ((key == "lock" || Step::named_by(key) == Some(Named::Lock)) && text == name)
+                .then(|| new.to_owned())
         };
         self.rename(Renaming { text: &text, owners: &[], old: name, new, changed: Vec::new() })
     }

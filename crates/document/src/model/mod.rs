@@ -18,6 +18,7 @@ mod network;
 mod patroni;
 mod program;
 mod recording;
+mod step;
 mod store;
 mod worker;
 
@@ -40,6 +41,7 @@ pub use self::network::*;
 pub use self::patroni::*;
 pub use self::program::*;
 pub use self::recording::*;
+pub use self::step::*;
 pub use self::store::*;
 pub use self::worker::*;
 use format::LockKey;
@@ -196,10 +198,8 @@ impl Scenario {
             return false;
         }
         let steps = worker.program.as_deref().unwrap_or_default();
-        let mut from_read =
-            steps.iter().skip_while(|step| !matches!(step, Step::Read(step) if step.read == store));
-        from_read.any(|step| matches!(step, Step::Write(step) if step.write == store))
-            && items_in(steps, store) == 1
+        let mut from_read = steps.iter().skip_while(|step| step.plain_read() != Some(store));
+        from_read.any(|step| step.item_store() == Some(store)) && items_in(steps, store) == 1
     }
 
     /// Returns whether a worker waits for the lock in a queue.

@@ -6,7 +6,10 @@ use kernel::Span;
 use schemars::JsonSchema;
 use std::borrow::Cow;
 
-use super::{Anchor, Backoff, ClockKind, GiveUp, Lock, LossAction, LostClaim, Step, visit, written_store};
+use super::{
+    Anchor, Backoff, ClockKind, GiveUp, Lock, LossAction, LostClaim, Passes, Step, any_step, item_stores,
+    visit,
+};
 use crate::product::Preset;
 use format::values::duration::Dur;
 
@@ -155,10 +158,10 @@ impl Worker {
     pub fn locks(&self) -> Vec<&str> {
         let mut locks = Vec::new();
         visit(self.program.as_deref().unwrap_or_default(), &mut |step| {
-            if let Step::Acquire(step) = step
-                && !locks.contains(&step.acquire.as_str())
+            if let Some(lock) = step.acquired_lock()
+                && !locks.contains(&lock)
             {
-                locks.push(step.acquire.as_str());
+                locks.push(lock);
             }
         });
         locks
@@ -176,22 +179,19 @@ impl Worker {
             job.items = job.items.max(items);
             job.finishes |= finishes;
         };
-        visit(self.program.as_deref().unwrap_or_default(), &mut |step| match step {
-            Step::Items(step) => step.stores().into_iter().for_each(|of| add(of, step.items, false)),
-            step => written_store(step)
-                .into_iter()
-                .for_each(|store| add(store, 0, matches!(step, Step::Finish(_)))),
+        visit(self.program.as_deref().unwrap_or_default(), &mut |step| {
+            if let Some((Passes::Items(items), steps)) = step.effects().repeats {
+                item_stores(steps).into_iter().for_each(|store| add(store, items, false));
+            } else if let Some(store) = step.written_store() {
+                add(store, 0, step.finishes());
+            }
         });
         jobs
     }
 
     /// Returns true if the program polls this store until no worker owns its row.
     pub fn takes(&self, store: &str) -> bool {
-        let mut takes = false;
-        visit(self.program.as_deref().unwrap_or_default(), &mut |step| {
-            takes |= matches!(step, Step::Take(step) if step.take == store);
-        });
-        takes
+        any_step(self.program.as_deref().unwrap_or_default(), &|step| step.polled_store() == Some(store))
     }
 }
 

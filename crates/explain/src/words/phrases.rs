@@ -2,6 +2,7 @@
 
 use document::LockKey;
 use document::model::{Scenario, Shape};
+pub use document::text::quantity;
 use document::text::{self, count, join_words, singular};
 use judge::facts::{Block, Facts, FaultInterval, FaultTarget, Loss};
 use judge::verdict::LostBy;
@@ -50,14 +51,6 @@ pub(crate) fn effect_words<'a>(
         done: said.map_or("applied", |effect_words| &effect_words.verb),
         item: said.and_then(|effect_words| effect_words.item.as_deref()).unwrap_or("item"),
         are_given: said.is_some(),
-    }
-}
-
-/// Formats a number with its noun: "5,000 invoices", "1 effect".
-pub fn quantity(number: u64, many: &str) -> String {
-    match number {
-        1 => format!("1 {}", singular(many)),
-        _ => format!("{} {many}", count(number)),
     }
 }
 

@@ -1,7 +1,7 @@
 //! The edits of several remedies that are applied together.
 
 use document::lint::requires_tokens;
-use document::model::{Scenario, Step, Worker};
+use document::model::{Scenario, Worker, ends_with_repeat};
 use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
 use document::{Document, ValueChange, skip_invalid};
 use kernel::Span;
@@ -115,8 +115,8 @@ impl RemedySet {
 
 /// Returns true if a program ends with work that repeats under a lock that it has acquired once.
 pub(crate) fn is_leader(worker: &Worker) -> bool {
-    let Some([before @ .., Step::Repeat(_)]) = worker.program.as_deref() else { return false };
-    before.iter().any(|step| matches!(step, Step::Acquire(_)))
+    let program = worker.program.as_deref().unwrap_or_default();
+    ends_with_repeat(program) && program.iter().any(|step| step.acquired_lock().is_some())
 }
 
 /// Returns true if a library has settings for the remedies so far, but none for a further one that they would come with.

@@ -187,6 +187,25 @@ pub fn words(text: &str) -> Vec<&str> {
     words
 }
 
+/// Formats a number with its noun: "5,000 invoices", "1 effect".
+pub fn quantity(number: u64, many: &str) -> String {
+    match number {
+        1 => format!("1 {}", singular(many)),
+        _ => format!("{} {many}", count(number)),
+    }
+}
+
+/// Formats a duration as people state it: "3 min", "90 s".
+pub fn stated_length(span: Span) -> String {
+    const MINUTE: Span = Span::from_secs(60);
+    let minutes = span.div_floor(MINUTE);
+    match minutes {
+        2..60 if MINUTE.times(minutes) == span => format!("{minutes} min"),
+        5.. => rounded_length(span),
+        _ => length(span),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -73,7 +73,7 @@ impl Reading {
     }
 }
 
-/// Reads a value that is part of the program, and that a test checks.
+/// Reads a value that is known to be valid: it has been read before, or a test checks it.
 pub fn read_constant<T: Read>(value: &Value) -> T {
     T::read(&Reader::new(Some(value), PathRef::Root, &Diagnostics::default()))
 }

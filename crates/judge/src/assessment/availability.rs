@@ -1,6 +1,6 @@
 //! Finds lost locks, stuck locks and work without progress.
 
-use document::model::{Availability, FaultKind, Scenario, Step};
+use document::model::{Availability, FaultKind, Scenario, ends_with_repeat};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::demands::demands;
@@ -51,7 +51,7 @@ pub(crate) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
 
 /// Returns true if each program ends with work that repeats, and so never gives up its lock.
 pub fn has_only_leaders(scenario: &Scenario) -> bool {
-    scenario.worker.iter().all(|worker| matches!(worker.program.as_deref(), Some([.., Step::Repeat(_)])))
+    scenario.worker.iter().all(|worker| worker.program.as_deref().is_some_and(ends_with_repeat))
 }
 
 /// Returns the periods in which somebody works under a lock and is not blocked.

@@ -1,6 +1,6 @@
 //! Finds the grants and writes that the findings count.
 
-use document::model::{Step, visit};
+use document::model::any_step;
 use kernel::{ProcessId, SimTime};
 
 use super::Assessor;
@@ -62,16 +62,7 @@ impl<'a> Assessor<'a> {
         let Some(program) = self.worker(worker).and_then(|worker| worker.program.as_deref()) else {
             return false;
         };
-        let (store, mut reads) = (self.name(store), false);
-        visit(program, &mut |step| {
-            reads |= match step {
-                Step::Read(step) => step.read == store,
-                Step::Claim(step) => step.claim == store,
-                Step::Take(step) => step.take == store,
-                _ => false,
-            };
-        });
-        !reads
+        !any_step(program, &|step| step.read_store() == Some(self.name(store)))
     }
 
     pub fn stale_writes(&self) -> impl Iterator<Item = &Write> {

@@ -170,16 +170,21 @@ struct Walk {
 impl Walk {
     fn follow(&mut self, steps: &[Step], store: &str) {
         for step in steps {
-            match step {
-                Step::Acquire(_) => self.begin(),
-                Step::Work(_) | Step::Until(_) if self.has_read => self.worked_after_read = true,
-                Step::Work(_) | Step::Until(_) => self.worked_before_read = true,
-                Step::Read(step) if step.read == store => self.read(),
-                Step::Claim(step) if step.claim == store => self.read(),
-                Step::Write(step) if step.write == store => self.write(),
-                Step::Repeat(repeat) => self.follow_loop(&repeat.steps, store),
-                Step::Items(items) => self.follow_loop(&items.steps, store),
-                _ => {}
+            if step.acquired_lock().is_some() {
+                self.begin();
+            }
+            if step.passes_time() {
+                self.worked_after_read |= self.has_read;
+                self.worked_before_read |= !self.has_read;
+            }
+            if step.read_at_once() == Some(store) {
+                self.read();
+            }
+            if step.item_store() == Some(store) {
+                self.write();
+            }
+            if let Some(steps) = step.nested() {
+                self.follow_loop(steps, store);
             }
         }
     }

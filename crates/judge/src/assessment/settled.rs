@@ -206,8 +206,7 @@ impl Assessor<'_> {
     pub(super) fn is_over(&self, process: ProcessId, worker: &Worker) -> bool {
         let Activity { facts, topology, .. } = &self.activity;
         let has_read_that_work_is_done = || {
-            let Step::Take(step) = worker.program.as_ref()?.first()? else { return None };
-            let store = topology.process(&step.take)?;
+            let store = topology.process(worker.program.as_ref()?.first()?.polled_store()?)?;
             let row = facts.rows.iter().rfind(|row| row.store == store)?;
             let is_read =
                 |what: &IncidentKind| matches!(what, IncidentKind::Read { from, .. } if *from == store);

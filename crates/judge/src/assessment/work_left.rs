@@ -1,6 +1,6 @@
 //! Finds the work that is still under way when a run ends.
 
-use document::model::{Step, Worker};
+use document::model::{Worker, ends_with_repeat};
 use kernel::ProcessId;
 
 use super::Assessor;
@@ -60,7 +60,7 @@ impl Assessor<'_> {
     /// Returns true if a program without a number of items has writes left in a pass that is under way or still to come.
     fn is_on_way_to_write(&self, job: &Job, worker: &Worker) -> bool {
         let activity = &self.activity;
-        let is_leader = matches!(worker.program.as_deref(), Some([.., Step::Repeat(_)]));
+        let is_leader = worker.program.as_deref().is_some_and(ends_with_repeat);
         let is_between_runs = worker.every.is_some()
             && activity.holds.iter().all(|hold| hold.belief.worker != job.worker || hold.until.is_some());
         !is_leader && !is_between_runs && self.has_undecided_steps(job.worker, &[&worker.program])

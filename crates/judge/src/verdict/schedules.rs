@@ -305,9 +305,9 @@ impl Schedule<'_> {
             return true;
         }
         let ends_with_release = || {
-            let Some(Step::Release(last)) = member.program().last() else { return false };
+            let Some(last) = member.program().last().and_then(Step::released_lock) else { return false };
             let is_released = |belief: &Belief| {
-                (belief.worker == pass.worker && *belief.lock == *last.release)
+                (belief.worker == pass.worker && *belief.lock == *last)
                     && (pass.from..=pass.until).contains(&belief.from)
                     && matches!(belief.ended, Some((_, Loss::Released)))
                     && pass.left.is_none_or(|left| belief.end_record < left)

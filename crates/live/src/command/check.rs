@@ -102,12 +102,8 @@ fn lock(lock: &Lock, found: &mut Vec<String>) {
 }
 
 fn most_effects<'s>(steps: impl IntoIterator<Item = &'s Step>) -> u32 {
-    let effects = steps.into_iter().map(|step| match step {
-        Step::Write(write) => write.effects,
-        Step::Repeat(repeat) => most_effects(&repeat.steps),
-        Step::Items(items) => most_effects(&items.steps),
-        _ => 0,
-    });
+    let effects =
+        steps.into_iter().filter_map(|step| step.item_effects().or(step.nested().map(most_effects)));
     effects.max().unwrap_or(0)
 }
 

@@ -202,12 +202,7 @@ pub(crate) async fn first_events(
 /// Returns what a worker works on: its first lock, its first store, and the size of its writes.
 fn work(worker: &Worker, scenario: &Scenario) -> Work {
     fn effects(steps: &[Step]) -> Option<u32> {
-        steps.iter().find_map(|step| match step {
-            Step::Write(write) => Some(write.effects),
-            Step::Repeat(repeat) => effects(&repeat.steps),
-            Step::Items(items) => effects(&items.steps),
-            _ => None,
-        })
+        steps.iter().find_map(|step| step.item_effects().or_else(|| effects(step.nested()?)))
     }
     let first = |names: Vec<&str>| names.first().copied().unwrap_or_default().to_owned();
     Work {

@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{Client, GiveUp, PatroniTimeouts, Step, Worker, nested_steps, written_store};
+use crate::model::{Client, GiveUp, LockUse, PatroniTimeouts, Step, Worker};
 use crate::product::SecondAcquire;
 use crate::text::{length, rounded_length};
 use format::base::{LockKey, Owner, Path, WorkerKey};
@@ -155,18 +155,18 @@ impl Linter<'_> {
         locks: &mut Acquisitions<'s>,
     ) -> Option<(&'s str, &'s str)> {
         for step in steps {
-            match step {
-                Step::Acquire(step) => locks.acquire(&step.acquire),
-                Step::Release(step) => locks.release(&step.release),
-                _ => {}
+            match step.effects().lock {
+                Some(LockUse::Acquires(lock)) => locks.acquire(lock),
+                Some(LockUse::Releases(lock)) => locks.release(lock),
+                Some(LockUse::ChecksLease | LockUse::PutsKey) | None => {}
             }
             let protected_by = |store: &str| {
                 let store = self.scenario.store.iter().find(|known| known.name == store)?;
                 let lock = self.lock_of(store)?;
                 locks.released.iter().find(|released| **released == lock).copied()
             };
-            let late = written_store(step).and_then(|store| Some((store, protected_by(store)?)));
-            let nested = || self.write_after_release(nested_steps(step).unwrap_or_default(), locks);
+            let late = step.written_store().and_then(|store| Some((store, protected_by(store)?)));
+            let nested = || self.write_after_release(step.nested().unwrap_or_default(), locks);
             if let Some(late) = late.or_else(nested) {
                 return Some(late);
             }

@@ -4,9 +4,7 @@ use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
-use crate::model::{
-    Client, FailureAction, FenceSwitch, Step, Store, StoreCheck, Worker, nested_steps, visit, written_store,
-};
+use crate::model::{Client, FailureAction, FenceSwitch, Step, Store, StoreCheck, Worker, any_step, visit};
 use crate::text::length;
 use format::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
 
@@ -164,17 +162,9 @@ impl<'a> Linter<'a> {
         let name = &store.name;
         let starts_over = |worker: &&&Worker| {
             let program = worker.program.as_deref().unwrap_or_default();
-            let (mut learns, mut repeats) = (false, false);
-            visit(program, &mut |step| match step {
-                Step::Claim(step) => learns |= step.claim == *name,
-                Step::Read(step) => learns |= step.read == *name,
-                Step::Take(step) => learns |= step.take == *name,
-                _ => {}
-            });
-            for steps in program.iter().filter_map(nested_steps) {
-                visit(steps, &mut |step| repeats |= written_store(step) == Some(name));
-            }
-            repeats && !learns
+            let writes = |steps| any_step(steps, &|step| step.written_store() == Some(name));
+            let learns = any_step(program, &|step| step.read_store() == Some(name));
+            program.iter().filter_map(Step::nested).any(writes) && !learns
         };
         if let Some(worker) = holders.iter().find(starts_over).filter(|_| holders.len() > 1) {
             let text = format!(
@@ -222,12 +212,9 @@ impl<'a> Linter<'a> {
 fn reads_before_claim(worker: &Worker, store: &str) -> bool {
     let mut first = None;
     visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
-        let reads = match step {
-            Step::Read(step) if step.read == store => true,
-            Step::Claim(step) if step.claim == store => false,
-            _ => return,
-        };
-        first.get_or_insert(reads);
+        if step.read_at_once() == Some(store) {
+            first.get_or_insert(step.plain_read().is_some());
+        }
     });
     first == Some(true)
 }

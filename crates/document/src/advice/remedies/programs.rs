@@ -4,12 +4,13 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{Client, Scenario, Wait};
+use crate::model::{Client, Scenario, Step, Wait, any_step};
 use format::base::WorkerKey;
+use format::read::read_constant;
 use format::syntax::value::Value;
 
-/// Verbs of the steps that use a store under its lock.
-const ACCESSES: [&str; 4] = ["read", "claim", "write", "finish"];
+/// A test of a step.
+type Sought<'a> = &'a dyn Fn(&Step) -> bool;
 
 pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (document, scenario) = (edits.document, edits.scenario);
@@ -40,18 +41,20 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                     release_last(&mut steps, key == WorkerKey::SHUTDOWN || scenario.store.is_empty())
                 }
                 Kind::ReleaseAfterWork if key == WorkerKey::PROGRAM => {
-                    let kept =
-                        worker.locks().into_iter().filter(|lock| find(written, &["release"], lock).is_none());
+                    let kept = worker
+                        .locks()
+                        .into_iter()
+                        .filter(|lock| find(written, &|step| step.released_lock() == Some(lock)).is_none());
                     steps.extend(kept.map(|lock| step("release", lock)));
                 }
                 Kind::CheckBeforeWrite if !worker.locks().is_empty() => {
-                    insert_before(&mut steps, &["write", "finish"], &step("check", "stop-time"))
+                    insert_before(&mut steps, &Step::writes_result, &step("check", "stop-time"))
                 }
                 Kind::SkipShutdownWrites if key == WorkerKey::SHUTDOWN => {
-                    steps.retain(|step| !has(step, &["write", "finish"], ""))
+                    steps.retain(|step| !has(step, &Step::writes_result))
                 }
                 _ if key == WorkerKey::SHUTDOWN => {}
-                Kind::HoldLonger => insert_before(&mut steps, &["release"], &step("work", &text(hold))),
+                Kind::HoldLonger => insert_before(&mut steps, &releases, &step("work", &text(hold))),
                 _ => {
                     for job in worker.jobs() {
                         prepare_store(kind, scenario, job.store, &mut steps);
@@ -86,30 +89,38 @@ fn step(verb: &str, object: &str) -> Value {
     Value::Table([(verb.to_owned(), Value::String(object.to_owned()))].into_iter().collect())
 }
 
-/// Returns true if a step, or one nested in it, has one of the verbs. An empty `object` matches any.
-fn has(step: &Value, verbs: &[&str], object: &str) -> bool {
-    let mut objects = verbs.iter().filter_map(|verb| step.get(verb)?.as_str());
-    objects.any(|own| object.is_empty() || own == object)
-        || step
-            .get("steps")
-            .and_then(Value::as_array)
-            .is_some_and(|steps| find(steps, verbs, object).is_some())
+/// Returns true if a step, or one nested in it, is a sought one.
+fn has(step: &Value, is_sought: Sought<'_>) -> bool {
+    any_step(&[read_constant(step)], is_sought)
 }
 
-fn find(steps: &[Value], verbs: &[&str], object: &str) -> Option<usize> {
-    steps.iter().position(|step| has(step, verbs, object))
+/// Returns true if the step itself is a sought one.
+fn is(step: &Value, is_sought: Sought<'_>) -> bool {
+    is_sought(&read_constant(step))
+}
+
+fn find(steps: &[Value], is_sought: Sought<'_>) -> Option<usize> {
+    steps.iter().position(|step| has(step, is_sought))
+}
+
+fn acquires(step: &Step) -> bool {
+    step.acquired_lock().is_some()
+}
+
+fn releases(step: &Step) -> bool {
+    step.released_lock().is_some()
 }
 
 fn nested(step: &mut Value) -> Option<&mut Vec<Value>> {
     if let Value::Array(steps) = step.get_mut("steps")? { Some(steps) } else { None }
 }
 
-/// Inserts a step before each one with one of the verbs, unless it is there.
-fn insert_before(steps: &mut Vec<Value>, verbs: &[&str], new: &Value) {
+/// Inserts a step before each sought one, unless it is there.
+fn insert_before(steps: &mut Vec<Value>, is_sought: Sought<'_>, new: &Value) {
     for mut step in std::mem::take(steps) {
         if let Some(nested) = nested(&mut step) {
-            insert_before(nested, verbs, new);
-        } else if has(&step, verbs, "") && steps.last() != Some(new) {
+            insert_before(nested, is_sought, new);
+        } else if has(&step, is_sought) && steps.last() != Some(new) {
             steps.push(new.clone());
         }
         steps.push(step);
@@ -118,23 +129,22 @@ fn insert_before(steps: &mut Vec<Value>, verbs: &[&str], new: &Value) {
 
 /// Moves each release behind the writes that follow it, and behind the work if `counts_work`.
 fn release_last(steps: &mut Vec<Value>, counts_work: bool) {
-    let verbs: &[&str] = if counts_work { &["work", "write", "finish"] } else { &["write", "finish"] };
+    let needs_lock = |step: &Step| step.writes_result() || (counts_work && step.work().is_some());
     for index in (0..steps.len()).rev() {
         if let Some(nested) = nested(&mut steps[index]) {
             release_last(nested, false);
             // A loop that does not acquire the lock would make its further passes without it.
-            if find(nested, &["acquire"], "").is_none() {
-                let releases: Vec<Value> =
-                    nested.extract_if(.., |step| step.get("release").is_some()).collect();
-                if !releases.is_empty() {
-                    steps.splice(index + 1..index + 1, releases);
+            if find(nested, &acquires).is_none() {
+                let moved: Vec<Value> = nested.extract_if(.., |step| is(step, &releases)).collect();
+                if !moved.is_empty() {
+                    steps.splice(index + 1..index + 1, moved);
                     return release_last(steps, counts_work);
                 }
             }
-        } else if steps[index].get("release").is_some() {
+        } else if is(&steps[index], &releases) {
             let rest = &mut steps[index..];
-            let end = find(rest, &["acquire"], "").unwrap_or(rest.len());
-            let last = rest[..end].iter().rposition(|step| has(step, verbs, "")).unwrap_or(0);
+            let end = find(rest, &acquires).unwrap_or(rest.len());
+            let last = rest[..end].iter().rposition(|step| has(step, &needs_lock)).unwrap_or(0);
             rest[..=last].rotate_left(1);
         }
     }
@@ -144,7 +154,9 @@ fn release_last(steps: &mut Vec<Value>, counts_work: bool) {
 fn prepare_store(kind: Kind, scenario: &Scenario, name: &str, steps: &mut Vec<Value>) -> Option<()> {
     let store = scenario.store.iter().find(|store| store.name == name)?;
     let lock = store.lock.as_deref().or_else(|| scenario.locks().first().copied())?;
-    let (first, acquire) = (find(steps, &ACCESSES, name)?, find(steps, &["acquire"], lock));
+    let reads = |step: &Step| step.read_at_once() == Some(name);
+    let first = find(steps, &|step| reads(step) || step.written_store() == Some(name))?;
+    let acquire = find(steps, &|step| step.acquired_lock() == Some(lock));
     if acquire == Some(first) {
         return prepare_store(kind, scenario, name, nested(&mut steps[first])?);
     }
@@ -154,22 +166,18 @@ fn prepare_store(kind: Kind, scenario: &Scenario, name: &str, steps: &mut Vec<Va
             steps.insert(first, step("acquire", lock));
             steps.push(step("release", lock));
         }
-        (Kind::AcquireFirst, Some(acquire)) if first < acquire && steps[acquire].get("acquire").is_some() => {
+        (Kind::AcquireFirst, Some(acquire)) if first < acquire && is(&steps[acquire], &acquires) => {
             steps[first..=acquire].rotate_right(1);
         }
         (Kind::ClaimFirst, Some(acquire))
-            if has_fence && first > acquire && steps[first].get("read").is_some() =>
+            if has_fence && first > acquire && is(&steps[first], &|step| step.plain_read().is_some()) =>
         {
             steps[first] = step("claim", name);
         }
-        (Kind::ClaimAtStart, Some(acquire))
-            if has_fence && find(&steps[acquire..], &["read", "claim"], name).is_none() =>
-        {
+        (Kind::ClaimAtStart, Some(acquire)) if has_fence && find(&steps[acquire..], &reads).is_none() => {
             steps.insert(acquire + 1, step("claim", name));
         }
-        (Kind::ReadProgress, Some(acquire))
-            if find(&steps[acquire..], &["read", "claim"], name).is_none() =>
-        {
+        (Kind::ReadProgress, Some(acquire)) if find(&steps[acquire..], &reads).is_none() => {
             steps.insert(acquire + 1, step("read", name));
         }
         _ => return None,

@@ -2,7 +2,7 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::model::{FenceSwitch, Scenario, Step, Store, StoreCheck, Worker, visit};
+use crate::model::{FenceSwitch, Scenario, Store, StoreCheck, Worker, visit};
 use format::base::limits::DURATION_MAX;
 use format::base::{Owner, Path, StoreKey, WorkerKey};
 use format::syntax::value::Value;
@@ -93,7 +93,7 @@ fn takes_items(scenario: &Scenario, store: &Store) -> bool {
     for worker in &scenario.worker {
         replaces |= scenario.is_update(worker, &store.name);
         visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
-            replaces |= matches!(step, Step::Write(step) if step.write == store.name && step.effects == 0);
+            replaces |= step.item_store() == Some(&store.name) && step.item_effects() == Some(0);
         });
     }
     !replaces && Product::of(&store.name).is_none()

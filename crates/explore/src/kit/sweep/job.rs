@@ -1,7 +1,7 @@
 //! Lengthens a scenario until its run without faults has come to every step of the programs.
 
 use document::limits::HORIZON_MAX;
-use document::model::{Scenario, Step, Worker, visit};
+use document::model::{Scenario, Step, StepWait, Worker, visit};
 use kernel::{SimTime, Span};
 use scenario::{StepsReached, Trial};
 
@@ -23,15 +23,15 @@ pub(super) struct WholeJob {
 pub(super) fn actions(steps: Option<&[Step]>) -> Vec<&Step> {
     let mut all = Vec::new();
     visit(steps.unwrap_or_default(), &mut |step| {
-        if !matches!(step, Step::Repeat(_) | Step::Items(_)) {
+        if step.nested().is_none() {
             all.push(step);
         }
     });
     all
 }
 
-const fn uses_store(step: &Step) -> bool {
-    matches!(step, Step::Claim(_) | Step::Read(_) | Step::Write(_) | Step::Finish(_))
+fn uses_store(step: &Step) -> bool {
+    step.read_at_once().or(step.written_store()).is_some()
 }
 
 /// Returns the steps of a worker's program that no worker with this program has come to.
@@ -65,7 +65,9 @@ pub(super) fn whole_job(scenario: &Scenario) -> WholeJob {
             let is_cut_short = scenario.worker.iter().zip(&reached).any(|(worker, own)| {
                 let current =
                     own.current.and_then(|step| actions(worker.program.as_deref()).get(step).copied());
-                let works = current.is_some_and(|step| !matches!(step, Step::Acquire(_) | Step::Take(_)));
+                let works = current.is_some_and(|step| {
+                    !matches!(step.effects().waits, Some(StepWait::Grant | StepWait::FreeRow(_)))
+                });
                 works && ahead(worker, scenario, &reached).into_iter().any(uses_store)
             });
             return WholeJob { duration: duration.min(HORIZON_MAX), is_cut_short, steps: trial.steps() };

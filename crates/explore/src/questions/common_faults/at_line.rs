@@ -1,7 +1,7 @@
 //! Adds a pause at a line of a program.
 
 use document::limits::HORIZON_MAX;
-use document::model::{FaultKind, Step};
+use document::model::{FaultKind, Step, StepWait};
 use document::{Document, Dur, FaultKey, Path, Problem};
 use kernel::{FaultId, SimTime, Span};
 use scenario::listing::{Program, Visit};
@@ -32,7 +32,7 @@ pub fn pause_at_line(
         if run.inputs_taken > INPUTS_MAX {
             return Ok((paused, id));
         }
-        let expected = if matches!(step, Some(Step::Check(_))) {
+        let expected = if step.is_some_and(Step::checks_lease) {
             let is_next =
                 |next: &&Visit| next.worker == visit.worker && (next.from..next.until).contains(&visit.from);
             visits.iter().find(is_next).map(|next| next.line)
@@ -55,10 +55,10 @@ fn add_pause(
     step: Option<&Step>,
 ) -> Result<String, Problem> {
     let (from, stay) = (visit.from.since(SimTime::ZERO), visit.until.since(visit.from));
-    let time = match step {
-        Some(Step::Work(step)) => stay.min(step.work.0),
-        Some(Step::Until(_) | Step::Acquire(_)) => stay,
-        _ => Span::ZERO,
+    let time = match step.and_then(|step| step.effects().waits) {
+        Some(StepWait::Work(work)) => stay.min(work),
+        Some(StepWait::Until(_) | StepWait::Grant) => stay,
+        Some(StepWait::FreeRow(_)) | None => Span::ZERO,
     };
     let at = if time == Span::ZERO { from } else { round_middle(from, time) };
     let mut length = sizes::takeover(&run.scenario);

@@ -1,7 +1,8 @@
 //! The user's program, with the changes that it needs to run on two workers and with every lock.
 
 use document::model::{
-    Acquire, Claim, Items, Read, Release, Repeat, Step, Work, Write, longest_hold, time_in, visit,
+    Acquire, Claim, Effects, EntryValue, Items, LockUse, Passes, Read, Release, Repeat, Step, StepWait, Work,
+    Write, any_step, longest_hold, time_in, visit,
 };
 use document::{Dur, Value};
 use kernel::Span;
@@ -95,48 +96,47 @@ impl Job {
     ) -> Vec<Step> {
         let mut kept = Vec::new();
         for step in steps {
-            match step {
-                Step::Acquire(lock) => {
-                    progress.held.retain(|held| *held != lock.acquire);
-                    progress.held.push(lock.acquire.clone());
-                    kept.push(step.clone());
-                }
-                Step::Release(lock) => {
-                    progress.held.retain(|held| *held != lock.release);
-                    kept.push(step.clone());
-                }
-                Step::Read(Read { read }) if !stores.contains(&read.as_str()) => {}
-                Step::Claim(_) | Step::Read(_) | Step::Check(_) | Step::Write(_) | Step::Finish(_) => {
-                    kept.push(step.clone());
-                }
-                // Only a sweeper frees the row of a dead worker, and only etcd has plain keys.
-                Step::Take(_) => self.note(Adjustment::WithoutSteps("take")),
-                Step::Put(_) => self.note(Adjustment::WithoutSteps("put")),
-                Step::Work(step) => kept.extend(self.work_for(step.work.0, progress)),
-                // The instant would have passed when the second worker gets the lock.
-                Step::Until(step) => {
-                    self.note(Adjustment::UntilAsWork);
-                    kept.extend(self.work_for(step.until.0.saturating_sub(progress.elapsed), progress));
-                }
-                Step::Repeat(Repeat { repeat: count, steps })
-                | Step::Items(Items { items: count, steps }) => {
+            match step.effects() {
+                Effects { repeats: Some((count, steps)), .. } => {
+                    let (Passes::Times(times) | Passes::Items(times)) = count;
                     let is_series = acquires(steps);
-                    let fewer = (*count).min(if is_series { JOBS_MAX.min(passes) } else { passes });
+                    let fewer = times.min(if is_series { JOBS_MAX.min(passes) } else { passes });
                     let before = progress.elapsed;
                     let mut steps = self.adapted(steps, stores, passes / fewer, progress);
                     progress.elapsed = progress.elapsed.max(before + time_in(std::slice::from_ref(step)));
-                    if fewer < *count {
+                    if fewer < times {
                         self.note(Adjustment::FewerPasses);
                         if !is_series && !progress.held.is_empty() {
-                            scale(&mut steps, (*count).into(), fewer.into());
+                            scale(&mut steps, times.into(), fewer.into());
                         }
                     }
                     if !steps.is_empty() {
-                        kept.push(match step {
-                            Step::Items(_) => Step::Items(Items { items: fewer, steps }),
-                            _ => Step::Repeat(Repeat { repeat: fewer, steps }),
+                        kept.push(match count {
+                            Passes::Items(_) => Step::Items(Items { items: fewer, steps }),
+                            Passes::Times(_) => Step::Repeat(Repeat { repeat: fewer, steps }),
                         });
                     }
+                }
+                // Only a sweeper frees the row of a dead worker, and only etcd has plain keys.
+                Effects { waits: Some(StepWait::FreeRow(_)), .. }
+                | Effects { lock: Some(LockUse::PutsKey), .. } => {
+                    self.note(Adjustment::WithoutSteps(step.key()));
+                }
+                Effects { waits: Some(StepWait::Work(length)), .. } => {
+                    kept.extend(self.work_for(length, progress))
+                }
+                // The instant would have passed when the second worker gets the lock.
+                Effects { waits: Some(StepWait::Until(instant)), .. } => {
+                    self.note(Adjustment::UntilAsWork);
+                    kept.extend(self.work_for(instant.saturating_sub(progress.elapsed), progress));
+                }
+                Effects { reads: Some(store), writes: None, .. } if !stores.contains(&store) => {}
+                _ => {
+                    if let Some(lock) = step.acquired_lock().or(step.released_lock()) {
+                        progress.held.retain(|held| held != lock);
+                    }
+                    progress.held.extend(step.acquired_lock().map(str::to_owned));
+                    kept.push(step.clone());
                 }
             }
         }
@@ -155,13 +155,13 @@ impl Job {
     /// Lets the next holder learn which items a store has. With `raises_fence`, it claims the store for that.
     pub(super) fn begin_at(&mut self, store: &str, lock: &str, raises_fence: bool) {
         let read = Step::Read(Read { read: store.to_owned() });
-        if has(&self.steps, &|step| *step == claim(store)) {
+        if any_step(&self.steps, &|step| *step == claim(store)) {
             return;
         }
         if raises_fence {
             self.note(Adjustment::AddedClaim(store.to_owned()));
             insert_after_acquire(&mut self.steps, lock, &claim(store));
-        } else if !has(&self.steps, &|step| *step == read) {
+        } else if !any_step(&self.steps, &|step| *step == read) {
             self.note(Adjustment::AddedRead(store.to_owned()));
             insert_after_acquire(&mut self.steps, lock, &read);
         }
@@ -171,10 +171,10 @@ impl Job {
     pub(super) fn locks(&self) -> Vec<String> {
         let mut locks = Vec::new();
         visit(&self.steps, &mut |step| {
-            if let Step::Acquire(Acquire { acquire }) = step
-                && !locks.contains(acquire)
+            if let Some(lock) = step.acquired_lock().map(str::to_owned)
+                && !locks.contains(&lock)
             {
-                locks.push(acquire.clone());
+                locks.push(lock);
             }
         });
         locks
@@ -202,7 +202,7 @@ impl Job {
     }
 
     pub(super) fn checks_lease(&self) -> bool {
-        has(&self.steps, &|step| matches!(step, Step::Check(_)))
+        any_step(&self.steps, &|step| step.checks_lease())
     }
 
     /// Returns the value of the key `program`.
@@ -211,15 +211,8 @@ impl Job {
     }
 }
 
-/// Returns true if one of the steps, or of those in their loops, is a sought one.
-pub(super) fn has(steps: &[Step], is_sought: &dyn Fn(&Step) -> bool) -> bool {
-    let mut is_found = false;
-    visit(steps, &mut |step| is_found |= is_sought(step));
-    is_found
-}
-
 fn acquires(steps: &[Step]) -> bool {
-    has(steps, &|step| matches!(step, Step::Acquire(_)))
+    any_step(steps, &|step| step.acquired_lock().is_some())
 }
 
 fn work(length: Span) -> Step {
@@ -238,47 +231,41 @@ fn under_lock(mut steps: Vec<Step>) -> Vec<Step> {
 
 fn insert_after_acquire(steps: &mut Vec<Step>, lock: &str, added: &Step) {
     for place in (0..steps.len()).rev() {
-        match &mut steps[place] {
-            Step::Acquire(step) if step.acquire == lock => steps.insert(place + 1, added.clone()),
-            Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
-                insert_after_acquire(steps, lock, added);
-            }
-            _ => {}
+        if steps[place].acquired_lock() == Some(lock) {
+            steps.insert(place + 1, added.clone());
+        } else if let Some(steps) = steps[place].nested_mut() {
+            insert_after_acquire(steps, lock, added);
         }
     }
 }
 
 fn scale(steps: &mut [Step], numerator: u64, denominator: u64) {
     for step in steps {
-        match step {
-            Step::Work(Work { work: length }) => *step = work(length.0.scaled(numerator, denominator)),
-            Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
-                scale(steps, numerator, denominator);
-            }
-            _ => {}
+        if let Some(length) = step.work() {
+            *step = work(length.scaled(numerator, denominator));
+        } else if let Some(steps) = step.nested_mut() {
+            scale(steps, numerator, denominator);
         }
     }
 }
 
 fn list(steps: &[Step]) -> Value {
-    let number = |count: u32| Value::Integer(count.into());
     let item = |step: &Step| {
-        table(match step {
-            Step::Acquire(step) => vec![("acquire", text(&step.acquire))],
-            Step::Release(step) => vec![("release", text(&step.release))],
-            Step::Claim(step) => vec![("claim", text(&step.claim))],
-            Step::Read(step) => vec![("read", text(&step.read))],
-            Step::Take(step) => vec![("take", text(&step.take)), ("every", text(step.every))],
-            Step::Work(step) => vec![("work", text(step.work))],
-            Step::Until(step) => vec![("until", text(step.until))],
-            Step::Check(_) => vec![("check", text("stop-time"))],
-            Step::Write(Write { write, effects: 1 }) => vec![("write", text(write))],
-            Step::Write(step) => vec![("write", text(&step.write)), ("effects", number(step.effects))],
-            Step::Finish(step) => vec![("finish", text(&step.finish))],
-            Step::Put(step) => vec![("put", text(&step.put))],
-            Step::Repeat(step) => vec![("repeat", number(step.repeat)), ("steps", list(&step.steps))],
-            Step::Items(step) => vec![("items", number(step.items)), ("steps", list(&step.steps))],
-        })
+        let mut keys = Vec::new();
+        for entry in step.entries() {
+            let value = match entry.value {
+                EntryValue::Store(word)
+                | EntryValue::Lock(word)
+                | EntryValue::Text(word)
+                | EntryValue::Word(word) => text(word),
+                EntryValue::Duration(length) => text(length),
+                EntryValue::Effects(_, 1) => continue,
+                EntryValue::Count(count) | EntryValue::Effects(_, count) => Value::Integer(count.into()),
+            };
+            keys.push((entry.key, value));
+        }
+        keys.extend(step.nested().map(|steps| ("steps", list(steps))));
+        table(keys)
     };
     Value::Array(steps.iter().map(item).collect())
 }

@@ -3,7 +3,7 @@
 use document::limits::HORIZON_MAX;
 use document::lint::requires_tokens;
 use document::model::{
-    Client, FailureAction, FenceSwitch, Scenario, Step, Store, StoreKind, Worker, time_in,
+    Client, FailureAction, FenceSwitch, Scenario, Store, StoreKind, Worker, any_step, time_in,
 };
 use document::{
     Document, Dur, NetworkKey, Owner, Path, Problem, Problems, ScenarioKey, Table, Value, WorkerKey,
@@ -11,7 +11,7 @@ use document::{
 use kernel::Span;
 
 use super::LockRow;
-use super::job::{Adjustment, Job, has};
+use super::job::{Adjustment, Job};
 use crate::kit::catalogue::Lengths;
 use crate::kit::new_fault::text;
 
@@ -103,7 +103,7 @@ impl LockSetup {
         if assumes_store {
             names.push("data");
         }
-        let program = if has(steps, &|step| matches!(step, Step::Write(_))) {
+        let program = if any_step(steps, &|step| step.item_store().is_some()) {
             Job::of(steps, holder.start.unwrap_or_default().0, &names)
         } else {
             Job::assumed(&names, if own_job == Span::ZERO { ASSUMED } else { own_job })

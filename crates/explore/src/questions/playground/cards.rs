@@ -1,6 +1,6 @@
 //! The repairs that the playground offers as cards. Each is an ordinary change of the document.
 
-use document::model::{Client, FenceSwitch, Lock, Scenario, Step, visit};
+use document::model::{Client, FenceSwitch, Lock, Scenario, visit};
 use document::{Document, Dur, LockKey, Path, Problem, StoreKey, Table, Value, WorkerKey};
 use kernel::Span;
 
@@ -31,11 +31,11 @@ impl RepairCard {
         let mut clients = scenario.worker.iter().map(|worker| Client::of(scenario, worker));
         let store = scenario.store.first();
         match self {
-            Self::Check => steps.iter().any(|step| matches!(step, Step::Check(_))),
+            Self::Check => steps.iter().any(|step| step.checks_lease()),
             Self::LongerLease => clients.any(|client| client.ttl > LEASE),
             Self::Renewals => clients.any(|client| client.renews),
             Self::Fence => store.is_some_and(|store| store.has_fence_switch(FenceSwitch::On)),
-            Self::RaiseFirst => steps.iter().any(|step| matches!(step, Step::Claim(_))),
+            Self::RaiseFirst => steps.iter().any(|step| step.claimed_store().is_some()),
             Self::Etcd => matches!(scenario.lock, Lock::Etcd(_)),
             Self::IdempotencyKey => store.is_some_and(|store| store.durations().idempotency.is_some()),
         }

@@ -1,6 +1,6 @@
 //! The program of a worker that writes steadily, in the way in which the holder of a document writes.
 
-use document::model::{Items, Repeat, Scenario, Step, Worker};
+use document::model::{Effects, RowChange, Scenario, Step, Worker};
 use document::{Document, Dur, Value};
 use kernel::Span;
 
@@ -61,24 +61,21 @@ impl Writes {
 
     fn add(&mut self, steps: &[Step], is_in_loop: bool) {
         // A loop that acquires the lock is a series of jobs.
-        let is_in_loop = is_in_loop && !steps.iter().any(|step| matches!(step, Step::Acquire(_)));
+        let is_in_loop = is_in_loop && !steps.iter().any(|step| step.acquired_lock().is_some());
         for next in steps {
-            let (verb, store) = match next {
-                Step::Claim(claim) => ("claim", &claim.claim),
-                Step::Read(read) => ("read", &read.read),
-                Step::Take(take) => ("read", &take.take),
-                Step::Write(write) => ("write", &write.write),
-                Step::Check(_) => {
-                    add_once(&mut self.repeated, CHECK.to_owned());
-                    continue;
-                }
-                Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
-                    self.add(steps, true);
-                    continue;
-                }
+            if next.checks_lease() {
+                add_once(&mut self.repeated, CHECK.to_owned());
+            }
+            if let Some(steps) = next.nested() {
+                self.add(steps, true);
+            }
+            let (verb, store) = match next.effects() {
+                Effects { writes: Some((store, RowChange::Claim)), .. } => ("claim", store),
+                Effects { writes: Some((store, RowChange::Item { .. })), .. } => ("write", store),
+                Effects { reads: Some(store), .. } => ("read", store),
                 _ => continue,
             };
-            if self.stores.contains(store) {
+            if self.stores.iter().any(|known| known == store) {
                 let list = if is_in_loop || verb == "write" { &mut self.repeated } else { &mut self.once };
                 add_once(list, step(verb, store));
             }

@@ -250,10 +250,8 @@ fn add_processes(scenario: &Scenario) -> Topology {
         topology.without_tokens.extend((worker.lacks_token() && scenario.lock.is_plain()).then_some(process));
         topology.scheduled.extend(worker.every.map(|_| process));
         let shutdown = worker.shutdown.iter().flatten().rev();
-        for step in shutdown.skip_while(|step| matches!(step, Step::Release(_))) {
-            if let Step::Release(step) = step {
-                topology.early_releases.push((process, step.release.as_str().into()));
-            }
+        for lock in shutdown.map(Step::released_lock).skip_while(Option::is_some).flatten() {
+            topology.early_releases.push((process, lock.into()));
         }
     }
     for store in &scenario.store {

@@ -8,10 +8,10 @@ use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy};
 use super::service::Service;
 use super::{Group, Member, Topology, named, stores};
 use actors::{
-    Actor, FailureAction, LibraryBehavior, Op, Restart, Schedule, SecondAcquire, Sidecar, SidecarConfig,
-    Sweeper, SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
+    Actor, FailureAction, LibraryBehavior, Restart, Schedule, SecondAcquire, Sidecar, SidecarConfig, Sweeper,
+    SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
 };
-use document::model::{self, Client, Scenario, Step};
+use document::model::{self, Client, Compiler, Scenario};
 use document::product::{self, FixedBehavior};
 
 fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
@@ -127,12 +127,10 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
     let mut locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let is_bounded = worker.every.is_some() || scenario.lock.is_queue();
     let bounded = is_bounded.then_some(program);
-    let mut compiler =
-        Compiler { bounded, topology, locks: &mut locks, ops: Vec::new(), counters: 0, items: None };
-    compiler.steps(program);
-    let program = std::mem::take(&mut compiler.ops).into();
-    compiler.steps(worker.shutdown.as_deref().unwrap_or_default());
-    let shutdown = compiler.ops.into();
+    let process = |name: &str| topology.process(name);
+    let mut compiler = Compiler::new(&process, &mut locks, bounded);
+    let program = compiler.compile(program).into();
+    let shutdown = compiler.compile(worker.shutdown.as_deref().unwrap_or_default()).into();
     let sidecar = topology.sidecar_of(member.process);
     let clients = clients(scenario, topology, worker, sidecar.unwrap_or(member.process), &locks);
     let protected_by = topology
@@ -219,102 +217,6 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
         Rc::new(SidecarConfig { worker: process, clients }),
         library(scenario, worker),
     ))
-}
-
-/// Compiles nested program steps into a flat list of operations with jumps.
-struct Compiler<'a> {
-    topology: &'a Topology,
-    locks: &'a mut Vec<String>,
-    ops: Vec<Op>,
-    counters: usize,
-    /// Number of items that the innermost `items` loop writes to each store.
-    items: Option<u32>,
-    /// The program, if it does the work for one message or one period. That work has a fixed number of items,
-    /// so a worker that has read them as done must not write further ones.
-    bounded: Option<&'a [Step]>,
-}
-
-impl Compiler<'_> {
-    fn client_index(&self, lock: &str) -> usize {
-        let mut locks = self.locks.iter();
-        locks.position(|name| name == lock).expect("a valid document releases only locks that it acquires")
-    }
-
-    /// Returns a client that can write plain keys. Any client can; a worker without locks gets one.
-    fn any_client(&mut self) -> usize {
-        if self.locks.is_empty() {
-            self.locks.push(String::from("none"));
-        }
-        0
-    }
-
-    fn store(&self, name: &str) -> ProcessId {
-        self.topology.process(name).expect("a valid document names existing stores")
-    }
-
-    fn steps(&mut self, steps: &[Step]) {
-        for step in steps {
-            self.step(step);
-        }
-    }
-
-    fn step(&mut self, step: &Step) {
-        let op = match step {
-            Step::Acquire(step) => Op::Acquire(self.client_index(&step.acquire)),
-            Step::Release(step) => Op::Release(self.client_index(&step.release)),
-            Step::Claim(step) => Op::Raise(self.store(&step.claim)),
-            Step::Read(step) => Op::Read(self.store(&step.read)),
-            Step::Take(step) => Op::Take(self.store(&step.take), step.every.0),
-            Step::Work(step) => Op::Prepare(step.work.0),
-            Step::Until(step) => Op::Until(step.until.0),
-            Step::Check(_) => Op::Check,
-            Step::Write(step) => {
-                let store = self.store(&step.write);
-                let of_program =
-                    || Some(model::items_in(self.bounded?, &step.write)).filter(|items| *items > 0);
-                if let Some(items) = self.items.or_else(of_program) {
-                    self.ops.push(Op::WhileItems { store, items, exit: self.ops.len() + 2 });
-                }
-                Op::Write(store, step.effects)
-            }
-            Step::Finish(step) => Op::Finish(self.store(&step.finish)),
-            Step::Put(step) => Op::Put(self.any_client(), step.put.as_str().into()),
-            Step::Repeat(step) => return self.repeat(step),
-            Step::Items(step) => return self.items(step),
-        };
-        self.ops.push(op);
-    }
-
-    fn repeat(&mut self, step: &model::Repeat) {
-        if step.repeat == 0 {
-            return;
-        }
-        let counter = self.counters;
-        self.counters += 1;
-        self.ops.push(Op::BeginLoop { counter });
-        let to = self.ops.len();
-        self.steps(&step.steps);
-        self.ops.push(Op::EndLoop { counter, times: step.repeat, to });
-    }
-
-    fn items(&mut self, step: &model::Items) {
-        let (stores, begin) = (step.stores(), self.ops.len());
-        // The loop starts with two operations for each store: the first skips the second if the
-        // store has all items, the second goes to the steps.
-        let first_step = begin + 2 * stores.len() + 1;
-        for store in stores {
-            let exit = self.ops.len() + 2;
-            self.ops.push(Op::WhileItems { store: self.store(store), items: step.items, exit });
-            self.ops.push(Op::Jump(first_step));
-        }
-        let leave = self.ops.len();
-        self.ops.push(Op::Jump(leave));
-        let outer = self.items.replace(step.items);
-        self.steps(&step.steps);
-        self.items = outer;
-        self.ops.push(Op::Jump(begin));
-        self.ops[leave] = Op::Jump(self.ops.len());
-    }
 }
 
 /// Returns a query for the holder of a lock, for processes that do not want the lock.

@@ -2,7 +2,7 @@
 //! with a longer job, and with failed servers that do not answer.
 
 use document::limits::HORIZON_MAX;
-use document::model::{FailureMode, Fault, Scenario, Step, Store};
+use document::model::{FailureMode, Fault, Scenario, Store};
 use document::text::{instant, join_words, rounded_length};
 use document::{Document, Dur, FaultKey, Path, ValueChange, WorkerKey};
 use explain::words::verdict::{Summary, setback};
@@ -297,8 +297,12 @@ fn careful_defaults(programs: &[Program]) -> Vec<Behaviour> {
 fn reading_lines(program: &Program, scenario: &Scenario) -> Vec<usize> {
     let worker = scenario.worker.iter().find(|worker| program.workers.contains(&worker.name));
     let only_reads = |index: &usize| match &program.lines[*index].step {
-        Some(Step::Read(step)) => !worker.is_some_and(|worker| scenario.is_update(worker, &step.read)),
-        Some(Step::Claim(step)) => store(scenario, &step.claim).is_some_and(Store::checks_nothing),
+        Some(step) if let Some(name) = step.plain_read() => {
+            !worker.is_some_and(|worker| scenario.is_update(worker, name))
+        }
+        Some(step) if let Some(name) = step.claimed_store() => {
+            store(scenario, name).is_some_and(Store::checks_nothing)
+        }
         _ => false,
     };
     (0..program.lines.len())

@@ -1,9 +1,8 @@
 //! One thing that a client does, with its alternatives and the keys that each of them needs.
 
+use document::text::stated_length;
 use document::{Document, Owner, Path, Problem, ValueChange};
 use kernel::Span;
-
-use super::lines::duration;
 
 /// Origin of a behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,7 +76,7 @@ impl Behaviour {
 
     /// Returns "10 s", or nothing.
     pub fn duration_text(&self) -> String {
-        self.duration.map_or_else(String::new, |(_, span)| duration(span))
+        self.duration.map_or_else(String::new, |(_, span)| stated_length(span))
     }
 
     /// Returns the path of [`Self::key`] for the first worker.

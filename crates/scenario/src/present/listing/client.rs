@@ -6,13 +6,14 @@ use document::model::{
     TimeoutAction, Wait, WaitSupport,
 };
 use document::product::{FixedBehavior, Question};
+use document::text::stated_length;
 use document::{Document, Dur, LockKey};
 use explain::words::phrases::quantity;
 use kernel::Span;
 use locks::redis::RedisRelease;
 
 use super::behaviour::{Behaviour, Choice, Source, is_of_lock};
-use super::lines::{Line, duration, store};
+use super::lines::{Line, store};
 
 /// Index of the choice in which a switch is off.
 const OFF: usize = 1;
@@ -184,7 +185,9 @@ impl Describer<'_> {
             return Some(renewal);
         }
         renewal.detail.extend(worker.sidecar.iter().map(|sidecar| format!(" in {sidecar}")));
-        renewal.detail.extend(renew.max_duration.map(|most| format!(" for at most {},", duration(most.0))));
+        renewal
+            .detail
+            .extend(renew.max_duration.map(|most| format!(" for at most {},", stated_length(most.0))));
         if lock.has_key(LockKey::REPLY_BEFORE_EXPIRY) {
             renewal.detail.push_str(" after each answer");
         } else {
@@ -266,7 +269,8 @@ impl Describer<'_> {
         let (Some(limit), true) = (client.gives_up_after(), self.has_lease()) else {
             return ", but only when the lock service says so".to_owned();
         };
-        let limit = duration(limit + client.release_wait() + client.renew.check_every.unwrap_or_default().0);
+        let limit =
+            stated_length(limit + client.release_wait() + client.renew.check_every.unwrap_or_default().0);
         let reaction = if client.lock.has_key(LockKey::GRACE) { "waits" } else { "gives up" };
         let counts_anew = client.renews && matches!(client.anchor, Anchor::Attempt | Anchor::Failure);
         let exception = if counts_anew { ", or later after a pause" } else { "" };

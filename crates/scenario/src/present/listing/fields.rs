@@ -1,7 +1,7 @@
 //! What a person can change in a line, and the steps that can follow it.
 
-use document::model::{Feature, Scenario, Step};
-use document::{Dur, Table, Value};
+use document::model::{Entry, EntryValue, Feature, Scenario, Step};
+use document::{Table, Value};
 
 use super::Program;
 use super::lines::{Line, store};
@@ -32,31 +32,26 @@ pub enum FieldKind {
 
 impl Line {
     pub fn fields(&self, scenario: &Scenario) -> Vec<Field> {
-        let field = |label, kind, value: &str| Field { label, kind, value: value.to_owned() };
-        let of_store = |key, name: &str| field("store", FieldKind::Store(key), name);
-        let duration = |label, key, value: Dur| field(label, FieldKind::Duration(key), &value.to_string());
-        let count = |label, key, value: u32| field(label, FieldKind::Count(key), &value.to_string());
-        let Some(step) = &self.step else { return Vec::new() };
-        match step {
-            Step::Acquire(step) => vec![field("lock", FieldKind::Lock("acquire"), &step.acquire)],
-            Step::Release(step) => vec![field("lock", FieldKind::Lock("release"), &step.release)],
-            Step::Claim(step) => vec![of_store("claim", &step.claim)],
-            Step::Read(step) => vec![of_store("read", &step.read)],
-            Step::Finish(step) => vec![of_store("finish", &step.finish)],
-            Step::Take(step) => vec![of_store("take", &step.take), duration("every", "every", step.every)],
-            Step::Work(step) => vec![duration("for", "work", step.work)],
-            Step::Until(step) => vec![duration("until", "until", step.until)],
-            Step::Check(_) => Vec::new(),
-            Step::Put(step) => vec![field("key", FieldKind::Text("put"), &step.put)],
-            Step::Repeat(step) => vec![count("times", "repeat", step.repeat)],
-            Step::Items(step) => vec![count("items", "items", step.items)],
-            Step::Write(step) => {
-                let words = store(scenario, &step.write).and_then(|store| store.effect.as_ref());
-                let words = words.map_or_else(String::new, |words| format!("{} {}", words.noun, words.verb));
-                let effect = field("effect", FieldKind::Effect(step.write.clone()), &words);
-                vec![of_store("write", &step.write), effect, count("how many", "effects", step.effects)]
-            }
+        let mut all = Vec::new();
+        for Entry { key, label, value } in self.step.iter().flat_map(Step::entries) {
+            let (kind, value) = match value {
+                EntryValue::Store(name) => (FieldKind::Store(key), name.to_owned()),
+                EntryValue::Lock(name) => (FieldKind::Lock(key), name.to_owned()),
+                EntryValue::Duration(length) => (FieldKind::Duration(key), length.to_string()),
+                EntryValue::Count(count) => (FieldKind::Count(key), count.to_string()),
+                EntryValue::Effects(name, count) => {
+                    let words = store(scenario, name).and_then(|store| store.effect.as_ref());
+                    let value =
+                        words.map_or_else(String::new, |words| format!("{} {}", words.noun, words.verb));
+                    all.push(Field { label: "effect", kind: FieldKind::Effect(name.to_owned()), value });
+                    (FieldKind::Count(key), count.to_string())
+                }
+                EntryValue::Text(text) => (FieldKind::Text(key), text.to_owned()),
+                EntryValue::Word(_) => continue,
+            };
+            all.push(Field { label, kind, value });
         }
+        all
     }
 }
 
@@ -126,7 +121,8 @@ impl Program {
         }
         // The loop counts all items of the store, so it would also skip further writes.
         let is_like = |other: &&Line| {
-            matches!(other.step, Some(Step::Write(_))) && other.written_store() == line.written_store()
+            other.step.as_ref().and_then(Step::item_store).is_some()
+                && other.written_store() == line.written_store()
         };
         if line.depth == 0 && is_like(&line) && self.lines.iter().filter(is_like).count() == 1 {
             add("skip this write if a read has found it", Place::Around, &[("items", "1")]);

@@ -2,7 +2,7 @@
 
 use actors::types::Note;
 use actors::{Actor, WorkerNote};
-use document::model::Step;
+use document::model::RowChange;
 use judge::facts::{Write, WriteKind};
 use judge::world::topology::plan;
 use kernel::{FaultId, Health, ProcessId, RecordKind, SimTime, Span, Trace, World};
@@ -66,14 +66,17 @@ impl Program {
         let write = write.or_else(|| writes.clone().find(|write| write.stale || !write.accepted))?;
         self.processes(run).find(|worker| *worker == write.worker)?;
         let sends_it = |index: &usize| {
-            let line = &self.lines[*index];
-            let is_same_kind = matches!(
-                (&line.step, write.kind),
-                (Some(Step::Write(_)), WriteKind::Item { .. })
-                    | (Some(Step::Claim(_)), WriteKind::Raise)
-                    | (Some(Step::Finish(_)), WriteKind::Finish)
-            );
-            is_same_kind && line.written_store() == Some(run.name(write.store))
+            let Some((store, change)) =
+                self.lines[*index].step.as_ref().and_then(|step| step.effects().writes)
+            else {
+                return false;
+            };
+            let is_same_kind = match change {
+                RowChange::Item { .. } => matches!(write.kind, WriteKind::Item { .. }),
+                RowChange::Claim => write.kind == WriteKind::Raise,
+                RowChange::Finish => write.kind == WriteKind::Finish,
+            };
+            is_same_kind && store == run.name(write.store)
         };
         let lines: Vec<usize> = (0..self.lines.len()).filter(sends_it).collect();
         if let [only] = lines[..] {

@@ -3,7 +3,7 @@
 use document::StoreKey;
 use document::lint::requires_tokens;
 use document::model::{
-    Client, FailureAction, GiveUp, Items, Repeat, Scenario, Step, Store, TimeoutAction, Wait, Worker,
+    Client, FailureAction, GiveUp, Scenario, Step, Store, TimeoutAction, Wait, Worker, visit,
 };
 use document::product::Preset;
 use document::remedies::has_no_token;
@@ -87,12 +87,12 @@ fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
 
 fn lock_steps(worker: &Worker) -> Vec<&'static str> {
     let steps = steps_of(worker);
-    let release = steps.iter().rposition(|step| matches!(step, Step::Release(_)));
-    let last_write = steps.iter().rposition(|step| matches!(step, Step::Write(_) | Step::Finish(_)));
+    let release = steps.iter().rposition(|step| step.released_lock().is_some());
+    let last_write = steps.iter().rposition(|step| step.writes_result());
     let is_early = release.is_some() && release < last_write;
     let keeps = release.is_none() && worker.client != Some(Preset::Patroni);
     holding(&[
-        (steps.iter().any(|step| matches!(step, Step::Check(_))), "leaves the step `check` to your work"),
+        (steps.iter().any(|step| step.checks_lease()), "leaves the step `check` to your work"),
         (is_early || keeps, "holds the lock for as long as the work lasts"),
     ])
 }
@@ -147,13 +147,12 @@ pub(super) fn of_store(start: SampleStart, store: &Store, scenario: &Scenario) -
     let name = &store.name;
     let writers =
         || scenario.worker.iter().filter(|worker| worker.jobs().iter().any(|job| job.store == name));
-    let is_claim = |step: &Step| matches!(step, Step::Claim(step) if step.claim == *name);
-    let is_read = |step: &Step| matches!(step, Step::Read(step) if step.read == *name);
+    let is_claim = |step: &Step| step.claimed_store() == Some(name);
     let starts = || writers().filter_map(|worker| first_use(worker, name));
     let sample_claims = start == SampleStart::Claims;
     let sample_reads = start == SampleStart::ReadsVersion;
     let replays = store.properties().replays.is_some();
-    let asks = |step: &Step| is_claim(step) || is_read(step);
+    let asks = |step: &Step| step.read_at_once() == Some(name);
     let clauses = holding(&[
         (sample_claims && !starts().all(is_claim), "claims the store before it reads, works or writes"),
         (
@@ -192,24 +191,16 @@ pub(super) fn of_store(start: SampleStart, store: &Store, scenario: &Scenario) -
 /// Returns the first step from the grant on that works, or that uses a store.
 fn first_use<'w>(worker: &'w Worker, store: &str) -> Option<&'w Step> {
     let steps = steps_of(worker);
-    let acquire = steps.iter().position(|step| matches!(step, Step::Acquire(_))).unwrap_or(0);
-    steps.into_iter().skip(acquire).find(|step| match step {
-        Step::Claim(step) => step.claim == store,
-        Step::Read(step) => step.read == store,
-        Step::Write(step) => step.write == store,
-        step => matches!(step, Step::Work(_) | Step::Until(_)),
+    let acquire = steps.iter().position(|step| step.acquired_lock().is_some()).unwrap_or(0);
+    steps.into_iter().skip(acquire).find(|step| {
+        step.read_at_once() == Some(store) || step.item_store() == Some(store) || step.passes_time()
     })
 }
 
 /// Returns the steps of a program, with one pass of each loop.
 fn steps_of(worker: &Worker) -> Vec<&Step> {
-    fn flat(step: &Step) -> Vec<&Step> {
-        match step {
-            Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
-                steps.iter().flat_map(flat).collect()
-            }
-            step => vec![step],
-        }
-    }
-    worker.program.iter().flatten().flat_map(flat).collect()
+    let mut all = Vec::new();
+    visit(worker.program.as_deref().unwrap_or_default(), &mut |step| all.push(step));
+    all.retain(|step| step.nested().is_none());
+    all
 }
