@@ -596,3 +596,16 @@ fn what_a_database_an_operator_and_a_sweeper_cannot_do() {
         "fault.gc.on: `disk` has no fence to turn off",
     );
 }
+
+/// The JSON Schema has one table for all kinds of store, and the check of the structure agrees with it.
+#[test]
+fn a_key_of_another_kind_of_store_has_its_type() {
+    let with_nonce = |value: &str| {
+        let store = format!("store = [{{ name = 'db', kind = 'stream', nonce = {value} }}]");
+        let rest = "lock = { kind = 'etcd' }\nworker = [{ name = 'A', program = [{ write = 'db' }] }]";
+        Document::parse(&format!("version = 1\ntitle = 'T'\nduration = '9s'\n{store}\n{rest}")).unwrap()
+    };
+    assert!(with_nonce("true").check_structure().is_ok() && with_nonce("true").scenario().is_err());
+    let problems = with_nonce("[]").check_structure().unwrap_err().0;
+    assert_eq!(problems.iter().map(|problem| problem.path.as_str()).collect::<Vec<_>>(), ["store.db.nonce"]);
+}
