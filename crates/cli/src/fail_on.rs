@@ -139,7 +139,7 @@ impl Findings {
 
     fn of_cell(cell: &Cell) -> Self {
         let damage = damage_of(cell.data);
-        if cell.repeated_write().is_some() {
+        if cell.has_own_retry() {
             Self::both(Finding::Present)
         } else if cell.is_unsafe() {
             let damage = if damage == Finding::Absent { STOPPED } else { damage };

@@ -63,7 +63,7 @@ fn text(
     out.paint(tone, &paragraph(&answer.sentence()));
     if let Some(found) = &answer.result.found {
         out.push("\n");
-        if let Some(instruction) = &answer.instruction {
+        if let Some(instruction) = answer.instruction() {
             out.push(&(paragraph(instruction) + "\n"));
         }
         describe(&mut out, scenario, found)?;

@@ -31,7 +31,6 @@ pub use kit::added_fault::{HarmfulFault, HolderFault};
 pub use kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
-pub use kit::labels::instruction::instruction as fault_instructions;
 pub use kit::mark::Mark;
 pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
@@ -53,7 +52,9 @@ pub use questions::fixes::{
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
-pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
+pub use questions::locks::{
+    Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable, Obstacle,
+};
 pub use questions::longer_run::LongerRun;
 pub use questions::longest_safe::{ExaminedLength, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
@@ -74,6 +75,7 @@ pub use questions::tune::{
 };
 pub use wording::bands::describe_band;
 pub use wording::conclusion::{brief_outlook, conclude, examined, final_headline, with_safety};
+pub use wording::instruction::fault_instructions;
 pub use wording::marks::CellText;
 pub use wording::remedy_lines::RemedyLines;
 pub use wording::report;

@@ -154,7 +154,7 @@ fn details(document: &Document, table: &FixTable, fixes: &Fixes) -> String {
     let mut order: Vec<usize> = table.rows.iter().filter_map(|row| row.fix).collect();
     order.extend((0..fixes.fixes.len()).filter(|index| table.rows.iter().all(|row| row.fix != Some(*index))));
     for (index, fix) in order.into_iter().map(|index| &fixes.fixes[index]).enumerate() {
-        out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
+        out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name(), fix.sort_text()));
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
             out += &item("   ", &line);
         }

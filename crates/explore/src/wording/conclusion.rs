@@ -4,7 +4,7 @@ use document::Document;
 use document::model::FaultKind;
 use scenario::{Data, Headline, Outlook, Run, SearchResult};
 
-use crate::kit::labels::faults::limits;
+use super::faults::limits;
 use crate::questions::longer_run::LongerRun;
 use crate::questions::safety::Safety;
 

@@ -2,12 +2,14 @@
 
 use std::fmt;
 
-use document::model::FaultKind;
-use document::text::{count, join_words, rounded_length};
-use scenario::Availability;
+use document::model::{FaultKind, Scenario};
+use document::text::{count, exact_time, join_words, rounded_length};
+use kernel::SimTime;
+use scenario::{Availability, simulate, topology};
 
+use super::faults::{limits, retry_advice, retry_effect};
+use super::instruction::fault_instructions;
 use crate::kit::catalogue::SERVER_PAUSE_MAX;
-use crate::kit::labels::faults::{retry_advice, retry_effect};
 use crate::questions::counterexample::{
     Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
@@ -15,10 +17,17 @@ use crate::questions::counterexample::{
 impl SearchAnswer {
     /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.
     pub fn sentence(&self) -> String {
-        match &self.limits {
+        match self.scenario.as_ref().and_then(|scenario| limits(scenario, &self.result.scope.kinds)) {
             Some(limits) if !self.has_flaw => format!("{} {limits}", self.finding()),
             _ => self.finding(),
         }
+    }
+
+    /// Returns the faults that were found, in terms of the listing: "Pause A between the check (line 5) and the write (line 6)
+    /// for 12 s." Simulates their run once more.
+    pub fn instruction(&self) -> Option<String> {
+        let document = &self.result.found.as_ref()?.document;
+        fault_instructions(document, &simulate(&document.scenario().ok()?))
     }
 
     fn finding(&self) -> String {
@@ -33,7 +42,7 @@ impl SearchAnswer {
                 "No flaw of the lock or the fence found in {}. But a holder that gets no answer in time sends its write \
                  again, and {effect}. {}",
                 result.sample(),
-                retry_advice(&found.verdict)
+                retry_advice(found.verdict.duplicates > 0)
             )
         } else if result.found.is_none() && !self.gets_work_done {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
@@ -57,9 +66,14 @@ impl SearchAnswer {
         if self.has_only_repeated_write() {
             notes.extend(self.result.limits());
         } else if let Some(run) = &self.retry {
+            let has_duplicates = run.duplicates > 0;
             notes.insert(
                 0,
-                format!("Separately, a holder's own retry {}. {}", retry_effect(run), retry_advice(run)),
+                format!(
+                    "Separately, a holder's own retry {}. {}",
+                    retry_effect(has_duplicates),
+                    retry_advice(has_duplicates)
+                ),
             );
         }
         if self.has_flaw {
@@ -169,6 +183,7 @@ impl SearchResult {
                 Availability::Stuck => "The lock was stuck",
                 Availability::Lost | Availability::Ok => "A holder lost its lock",
             };
+            let first = first.as_ref().and_then(faults_of).unwrap_or_else(|| "no fault".to_owned());
             notes.push(format!("{what} in {}, first with {first}.", runs(*number)));
         }
         if self.found.is_none() {
@@ -196,6 +211,18 @@ impl SearchResult {
         });
         notes
     }
+}
+
+/// Names the faults of a scenario with their times, if it has any.
+fn faults_of(scenario: &Scenario) -> Option<String> {
+    let (topology, _) = topology::plan(scenario);
+    let mut texts = Vec::new();
+    for fault in &topology.faults {
+        let start = fault.at.unwrap_or_default().since(SimTime::ZERO);
+        let lasts = fault.span.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
+        texts.push(format!("{} at {}{lasts}", fault.noun(), exact_time(start)));
+    }
+    (!texts.is_empty()).then(|| join_words(&texts, "and"))
 }
 
 pub(super) fn runs(number: u64) -> String {

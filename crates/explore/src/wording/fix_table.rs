@@ -6,12 +6,13 @@ use document::product::Evidence;
 use document::text::{capitalised, join_words, length, rounded_length};
 use serde_json::{Map, Value, json};
 
+use super::faults::{not_tried, retry_effect};
 use super::locks::link;
 use super::marks::{CellText, OWN_RETRY, unknown};
 use super::report::set;
 use crate::kit::catalogue::{KINDS, Lengths};
-use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults::{not_tried, retry_effect};
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::{CellResult, FixCell, FixColumn, FixTable, FixTableRow, Fixes, Purpose};
@@ -94,16 +95,17 @@ impl FixTable {
     /// Returns the sentences above the table, for a reader who sees the run as written. They do not change during the search.
     pub fn lead(&self, fixes: &Fixes) -> String {
         let mut sentences = Vec::new();
-        if let Some(run) =
-            fixes.failures.first().filter(|run| !run.condition.is_empty() && self.rows.len() > 1)
-        {
-            sentences.push(format!("The remedies are for the run in which {}.", run.condition));
+        if let Some(run) = fixes.failures.first().filter(|run| !run.is_as_written() && self.rows.len() > 1) {
+            sentences.push(format!("The remedies are for the run in which {}.", run.deviation));
             if run.judged.is_only_own_retry {
-                sentences.push(format!("The holder's own retry then {}.", retry_effect(&run.judged.verdict)));
+                sentences.push(format!(
+                    "The holder's own retry then {}.",
+                    retry_effect(run.judged.verdict.duplicates > 0)
+                ));
             }
         }
         if fixes.written.is_some_and(|run| run.assessment.is_unsafe) {
-            sentences.extend(fixes.flaw.clone());
+            sentences.extend(fixes.flaw());
         }
         sentences.join(" ")
     }
@@ -170,7 +172,7 @@ impl FixTable {
     pub fn conditions(&self, fixes: &Fixes) -> Vec<String> {
         let Some(scenario) = self.scenarios.first() else { return Vec::new() };
         let left_out = Evidence::with_faults(scenario, &KINDS).condition();
-        fixes.assumed.iter().cloned().chain(left_out).chain(not_tried(scenario)).collect()
+        fixes.assumed().into_iter().chain(left_out).chain(not_tried(scenario)).collect()
     }
 
     /// Returns the [remarks](FixTable::remarks) and the [conditions](FixTable::conditions).
@@ -268,10 +270,10 @@ impl FixCell {
     /// Returns the result in a sentence: "Damage if the holder is paused."
     pub fn text(&self, fixes: &Fixes) -> String {
         let (mark, damage) = (self.mark(), fixes.noun(Failure::Damage));
-        let when = if self.condition.is_empty() {
+        let when = if self.deviation == Deviation::AsWritten {
             "in this run".to_owned()
         } else {
-            format!("if {}", self.condition)
+            format!("if {}", self.deviation)
         };
         let mut text = match mark {
             Mark::Unknown if self.changes.is_none() => return "Unknown: no run was made.".to_owned(),

@@ -1,18 +1,19 @@
 //! Fixes in words, with all details.
 
 use document::remedies::{Remedy, RemedyKind};
-use document::text::{capitalised, count, length, rounded_length};
+use document::text::{capitalised, count, join_words, length, rounded_length};
 use document::{Owner, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
+use super::faults::{noun, retry_effect};
 use super::strips::percent;
-use crate::kit::labels::faults::retry_effect;
 use crate::kit::outcome::Failure;
 use crate::kit::remedy_set::KEY_RETENTION;
 use crate::questions::fixes::goal::damage;
-use crate::questions::fixes::labels::{NOT_ALL_TRIED, idle, phrase};
-use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
+use crate::questions::fixes::{Cost, Examined, FailedRun, Fix, Fixes, Origin};
+
+pub(super) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
 
 impl Fixes {
     fn has_store(&self) -> bool {
@@ -32,10 +33,12 @@ impl Fixes {
 
     /// Names a run: "as written", or "if A's pause starts at 4 s".
     pub(super) fn scope(&self, run: &FailedRun) -> String {
-        match (run.condition.as_str(), self.assumed.is_empty()) {
-            ("", true) => "as written".to_owned(),
-            ("", false) => "with the import's assumptions".to_owned(),
-            (condition, _) => format!("if {condition}"),
+        if !run.is_as_written() {
+            format!("if {}", run.deviation)
+        } else if self.has_assumptions() {
+            "with the import's assumptions".to_owned()
+        } else {
+            "as written".to_owned()
         }
     }
 
@@ -61,14 +64,19 @@ impl Fixes {
     /// Says what goes wrong without a change, and if no remedy was found for it.
     pub fn findings(&self) -> String {
         let tried = (self.is_over && self.fixes.is_empty() && !self.tried.is_empty() && !self.is_open_ended)
-            .then(|| format!("Tried without success: {}.", self.tried.join("; ")));
+            .then(|| format!("Tried without success: {}.", self.tried_phrases().join("; ")));
         self.lead(true).into_iter().chain(tried).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Names the single remedies that were [tried](Fixes::tried) without success: "a lease of 20 s".
+    pub fn tried_phrases(&self) -> Vec<String> {
+        self.tried.iter().map(|remedies| phrase(remedies)).collect()
     }
 
     /// Returns the sentences about the scenario without a change.
     pub(super) fn lead(&self, has_details: bool) -> Vec<String> {
         let is_unsafe = self.written.is_some_and(|run| run.assessment.is_unsafe);
-        let (first, last) = if is_unsafe { (self.flaw.clone(), None) } else { (None, self.flaw.clone()) };
+        let (first, last) = if is_unsafe { (self.flaw(), None) } else { (None, self.flaw()) };
         let mut out = Vec::from_iter(first);
         if self.needs_no_fix() {
             out.push(format!("There is nothing to fix: in {} runs, no fault that was tried did damage, and the scenario's own left no lock lost or stuck.", count(self.runs)));
@@ -100,29 +108,34 @@ impl Fixes {
         for (index, run) in self.failures.iter().enumerate() {
             // Above the remedies for the user's own run, a short answer omits a wait in another one. The table is about the first run.
             let is_aside = index > 0
-                && !run.condition.is_empty()
+                && !run.is_as_written()
                 && run.failure != Failure::Damage
                 && !self.fixes.is_empty()
                 && self.fixes.iter().all(|fix| fix.repairs != index);
             if is_aside && !has_details {
                 continue;
             }
-            let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
+            let is_later = run.is_as_written() && self.at_duration.is_none_or(|own| own > run.failure);
             let when = if is_later { " but run for longer" } else { "" };
             let mut clause = self.clause(run.failure, &run.judged);
             if run.origin == Origin::RepeatedWrite {
-                clause = format!("the holder's own retry {}, so {clause}", retry_effect(&run.judged.verdict));
+                clause = format!(
+                    "the holder's own retry {}, so {clause}",
+                    retry_effect(run.judged.verdict.duplicates > 0)
+                );
             }
-            out.push(
-                match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
-                    true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),
-                    false => format!("{}.", capitalised(&clause)),
-                },
-            );
+            out.push(match has_details || is_later || !run.is_as_written() || self.has_assumptions() {
+                true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),
+                false => format!("{}.", capitalised(&clause)),
+            });
             if let Some((fault, span)) =
                 run.tolerated.as_ref().filter(|_| has_details && run.failure == Failure::Lost)
             {
-                out.push(format!("No lock is lost if {fault} lasts {}, with the same start.", length(*span)));
+                out.push(format!(
+                    "No lock is lost if {} lasts {}, with the same start.",
+                    noun(fault),
+                    length(*span)
+                ));
             }
             if self.is_over && self.unrepaired.contains(&index) && !self.is_open_ended {
                 let what =
@@ -167,7 +180,7 @@ impl Fixes {
             Some(shares) => format!(
                 "Varied{}: {}.",
                 if shares.proven { "" } else { ", in samples" },
-                self.varied.join("; ")
+                self.varied.iter().map(Examined::text).collect::<Vec<_>>().join("; ")
             ),
             None => "No start of a fault was varied.".to_owned(),
         }
@@ -245,7 +258,7 @@ impl Fixes {
             (None, _) => {}
         }
         if let Some((limit, (fault, _))) = fix.limit.zip(run.tolerated.as_ref()) {
-            out.push(format!("Helps at every start if {fault} lasts at most {}.", length(limit)));
+            out.push(format!("Helps at every start if {} lasts at most {}.", noun(fault), length(limit)));
         }
         out.join(" ")
     }
@@ -267,7 +280,7 @@ impl Fixes {
                 let all: Vec<_> =
                     numbers.map(|(noun, (before, after))| compared(noun, before, after)).collect();
                 // The counts can be higher than those of the verdict.
-                let is_longer = before.end.max(after.end) > SimTime::ZERO + self.duration;
+                let is_longer = before.end.max(after.end) > SimTime::ZERO + self.scenario.duration.0;
                 format!(" in part ({}{})", if is_longer { "in a longer run, " } else { "" }, all.join("; "))
             }
             Failure::Damage => {
@@ -317,7 +330,7 @@ impl Fixes {
         for (origin, start) in [(Origin::Remains, "Still breaks"), (Origin::New, "New risk: it breaks")] {
             let runs: Vec<&FailedRun> = fix.still_breaks.iter().filter(|run| run.origin == origin).collect();
             let of_failure = |runs: &[&FailedRun]| {
-                let conditions: Vec<_> = runs.iter().map(|run| format!("if {}", run.condition)).collect();
+                let conditions: Vec<_> = runs.iter().map(|run| format!("if {}", run.deviation)).collect();
                 format!("{} ({})", conditions.join(", or "), self.noun(runs[0].failure))
             };
             let parts: Vec<_> =
@@ -397,13 +410,32 @@ impl Fixes {
         };
         Some(format!(
             "If {}, the holder gets no answer and sends its own write again. {advice}. It remains with {}.",
-            run.condition,
+            run.deviation,
             names.join("; with ")
         ))
     }
 }
 
+impl Examined {
+    /// Returns "the start of A's pause from 0 s to 40 s".
+    fn text(&self) -> String {
+        let Self { vary, fault, lengths } = self;
+        let what = fault
+            .as_ref()
+            .map_or_else(|| vary.path.to_string(), |fault| format!("the start of {}", noun(fault)));
+        let lengths = join_words(&lengths.iter().copied().map(length).collect::<Vec<_>>(), "or");
+        let lasting = if lengths.is_empty() { lengths } else { format!(" (lasting {lengths})") };
+        format!("{what}{lasting} from {} to {}", length(vary.from), length(vary.to))
+    }
+}
+
 impl Fix {
+    /// Returns the name for a label or a button: "A fence at billing".
+    pub fn name(&self) -> String {
+        let phrase = phrase(&self.remedies);
+        if self.remedies[0].kind == RemedyKind::Etcd { phrase } else { capitalised(&phrase) }
+    }
+
     fn is_defeated_with(&self, failure: Failure) -> bool {
         self.still_breaks.iter().any(|run| run.failure == failure && run.origin != Origin::RepeatedWrite)
     }
@@ -470,4 +502,20 @@ fn share(share: f64, is_proven: bool) -> String {
         _ if is_proven => percent(share),
         _ => "some".to_owned(),
     }
+}
+
+/// Joins one text of each remedy: "a fence, and a counter".
+pub(super) fn joined(remedies: &[Remedy], text: fn(&Remedy) -> &str) -> String {
+    match remedies.iter().map(text).collect::<Vec<_>>().as_slice() {
+        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
+        one => one.concat(),
+    }
+}
+
+pub(super) fn phrase(remedies: &[Remedy]) -> String {
+    joined(remedies, |remedy| &remedy.phrase)
+}
+
+pub(super) fn idle(run: &Judged) -> String {
+    format!("{}{}", if run.ends_idle { "at least " } else { "" }, rounded_length(run.longest_idle))
 }

@@ -2,7 +2,7 @@
 
 use document::text::capitalised;
 
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::mark::Mark;
 
 pub(super) const OWN_RETRY: &str = "A holder that gets no answer from its store sends its write again. No lock or fence \

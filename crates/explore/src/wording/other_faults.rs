@@ -1,13 +1,12 @@
 //! The result of the search for other faults, in words.
 
-use document::fault_text::FaultDetails;
 use document::model::{At, Fault, FaultKind};
 use document::text::{exact_time, join_words, length, rounded_length};
 use kernel::Span;
 
+use super::faults::{limits, noun, retry_advice};
 use super::marks::OWN_RETRY;
 use crate::kit::catalogue::KINDS;
-use crate::kit::labels::faults::{limits, retry_advice};
 use crate::kit::mark::Mark;
 use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Summary};
 use crate::questions::safety::Safety;
@@ -42,8 +41,9 @@ impl OtherFaultSearch {
     /// Returns sentences about what the search has found, or else about what it has tried and what it has not.
     pub fn details(&self) -> Vec<String> {
         if let Some(found) = self.found() {
-            let repeat =
-                self.retry.map(|run| format!("The holder repeats its own write. {}", retry_advice(&run)));
+            let repeat = self
+                .retry
+                .map(|run| format!("The holder repeats its own write. {}", retry_advice(run.duplicates > 0)));
             return [found.sentence()].into_iter().chain(repeat).collect();
         }
         let mut details = match self.safety() {
@@ -89,7 +89,6 @@ impl BreakingRun {
     }
 
     fn sentence(&self) -> String {
-        let noun = |fault: &Fault| FaultDetails::of(fault).fill(fault.kind().text().noun);
         let condition = match &self.difference {
             Difference::OnlyFault(fault) => {
                 format!("With {}{}{} as the only fault", noun(fault), size(fault), start(fault))

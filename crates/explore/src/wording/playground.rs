@@ -5,6 +5,7 @@ use kernel::Span;
 use scenario::Run;
 
 use super::counterexample::runs;
+use crate::questions::counterexample::SearchAnswer;
 use crate::questions::playground::{Attempt, AttemptOutcome, Defeat, RepairCard, UnneededCardSearch};
 
 impl RepairCard {
@@ -119,7 +120,7 @@ impl Attempt {
             AttemptOutcome::StopsAfterCrash(charged) => {
                 format!("If the holder crashes, the job charges only {charged} of its {all} customers.")
             }
-            AttemptOutcome::ChargedTwice => match &self.instruction {
+            AttemptOutcome::ChargedTwice => match self.search.as_ref().and_then(SearchAnswer::instruction) {
                 Some(instruction) => format!("{instruction} Then a customer is charged twice."),
                 None => "A customer is charged twice.".to_owned(),
             },

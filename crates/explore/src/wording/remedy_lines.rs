@@ -3,8 +3,8 @@
 use document::remedies::RemedyKind;
 use document::text::capitalised;
 
+use super::fixes::{idle, joined};
 use crate::kit::outcome::Failure;
-use crate::questions::fixes::labels::{idle, joined};
 use crate::questions::fixes::order::FIRST;
 use crate::questions::fixes::{FailedRun, Fix, Fixes, Purpose};
 
@@ -53,7 +53,7 @@ impl Fixes {
     /// Returns the sentences that limit the whole answer: the assumptions of an import, an incomplete list, and what the model leaves out
     /// of a safe result.
     pub fn caveats(&self) -> Vec<String> {
-        let mut sentences = [self.assumed.clone(), self.limits_of_list()].concat();
+        let mut sentences = [self.assumed(), self.limits_of_list()].concat();
         if self.needs_no_fix() || !self.fixes.is_empty() {
             sentences.extend(self.evidence.condition());
         }
@@ -94,7 +94,7 @@ impl Fixes {
 
     fn short_effect(&self, run: &FailedRun, fix: &Fix) -> String {
         let failure = run.failure;
-        let is_of_other_run = fix.repairs > 0 && !run.condition.is_empty();
+        let is_of_other_run = fix.repairs > 0 && !run.is_as_written();
         let noun = self.noun(failure);
         if failure == Failure::Stuck {
             format!("In this run, nobody works for {}.", idle(&fix.after))

@@ -130,7 +130,7 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
         let preconditions: Vec<&str> =
             fix.remedies.iter().filter_map(|remedy| remedy.kind.precondition()).collect();
         json!({
-            "name": fix.name,
+            "name": fix.name(),
             "set": set(&fix.changes),
             "harm": fix.harm,
             "proven": fix.proven,
@@ -157,7 +157,7 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
         "fixes": fixes.fixes.iter().map(fix).collect::<Vec<_>>(),
         "failures": fixes.failures.iter().map(failed_run).collect::<Vec<_>>(),
         "nothing_to_fix": fixes.needs_no_fix(),
-        "tried": fixes.tried,
+        "tried": fixes.tried_phrases(),
         "complete": fixes.is_over && !fixes.is_cut_short,
         "text": fixes.summary(),
         "covers": fixes.coverage(),
@@ -200,7 +200,7 @@ fn failed_run(run: &FailedRun) -> Value {
         Origin::Remains => "remains",
         Origin::RepeatedWrite => "repeated-write",
     };
-    json!({ "failure": run.failure.name(), "condition": run.condition, "set": set(&run.changes), "origin": origin })
+    json!({ "failure": run.failure.name(), "condition": run.condition(), "set": set(&run.changes), "origin": origin })
 }
 
 fn cost(cost: &Cost) -> Value {
@@ -278,7 +278,7 @@ pub fn search_answer_json(answer: &SearchAnswer, link: Option<&str>) -> Value {
     let mut report = search_json(&answer.result, link);
     report["sentence"] = answer.sentence().into();
     report["notes"] = answer.notes().into();
-    report["instruction"] = answer.instruction.clone().into();
+    report["instruction"] = answer.instruction().into();
     report["flaw"] = answer.has_flaw.into();
     report["coverage"] = answer.covered.json();
     report["repeated_write"] = answer.repeats_write.into();

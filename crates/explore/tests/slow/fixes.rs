@@ -20,7 +20,7 @@ fn fixes(document: &Document, vary: &str, runs: u64) -> Fixes {
 }
 
 fn names(fixes: &Fixes) -> Vec<&str> {
-    fixes.fixes.iter().map(|fix| fix.name.as_str()).collect()
+    fixes.fixes.iter().map(|fix| fix.name().as_str()).collect()
 }
 
 /// Counts the harmful ones among pauses with many starts and a few lengths.
@@ -54,14 +54,14 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
         ]
     );
     let (etcd, counter) = (protections[1], protections[3]);
-    let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
+    let lease = fixes.fixes.iter().find(|fix| fix.name() == "A lease of 20 s").unwrap();
     let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("all servers restart");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
     for fix in [counter, etcd] {
-        assert_eq!((fix.harm, fix.proven, fix.limit), (0.0, true, None), "{}", fix.name);
+        assert_eq!((fix.harm, fix.proven, fix.limit), (0.0, true, None), "{}", fix.name());
         let mut fixed = document.clone();
         fix.apply(&mut fixed).unwrap();
-        assert_eq!(harmful_pauses(&fixed, "a-pause", &lengths), 0, "{}", fix.name);
+        assert_eq!(harmful_pauses(&fixed, "a-pause", &lengths), 0, "{}", fix.name());
     }
 
     assert!(lease.harm > 0.0 && lease.harm < fixes.before, "{lease:?}");
@@ -99,7 +99,8 @@ fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
     let keys = fixes.with_purpose(Purpose::Protect).next().unwrap();
     assert_eq!(keys.name, "Idempotency keys at billing");
     assert_eq!(keys.harm, 0.0);
-    let check = fixes.fixes.iter().find(|fix| fix.name == "A check of the lease before each write").unwrap();
+    let check =
+        fixes.fixes.iter().find(|fix| fix.name() == "A check of the lease before each write").unwrap();
     assert!(check.harm > 0.0 && check.harm < 0.6 * fixes.before, "{check:?}, {} before", fixes.before);
 }
 

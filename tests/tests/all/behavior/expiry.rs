@@ -59,7 +59,7 @@ fn redis_py_without_a_timeout_is_given_one() {
     ];
     let fix = first_fix(&document(MIGRATION, &changes));
     assert_eq!(
-        (fix.name.as_str(), fix.remedies[0].setting),
+        (fix.name().as_str(), fix.remedies[0].setting),
         ("A lock that expires after 180 s", Some("timeout of the Lock"))
     );
 }

@@ -87,7 +87,7 @@ fn a_slow_consumer_of_an_api_is_offered_idempotency_keys_and_no_contradiction() 
         ("worker.A.client", "kafka-consumer"),
     ];
     let found = fencepost_tests::remedies::listed(&document(QUEUE, &slow));
-    assert!(found.fixes.iter().any(|fix| fix.removes && fix.name.contains("idempotency keys")));
+    assert!(found.fixes.iter().any(|fix| fix.removes && fix.name().contains("idempotency keys")));
     assert!(found.unrepaired.is_empty(), "{:?}", found.unrepaired);
 }
 

@@ -48,8 +48,12 @@ fn the_known_remedy_is_offered() {
         let offered: Vec<_> = removing.flat_map(|fix| options(&fix.changes)).collect();
         assert!(wanted.iter().all(|option| offered.iter().any(|one| one == option)), "{name}: {offered:?}");
         for fix in &fixes.fixes {
-            assert!(!NoProgress.is_in(fix.after.assessment), "{name}: {} stalls", fix.name);
-            assert!(failure != NoProgress || fix.after.items_done > 0, "{name}: {} writes nothing", fix.name);
+            assert!(!NoProgress.is_in(fix.after.assessment), "{name}: {} stalls", fix.name());
+            assert!(
+                failure != NoProgress || fix.after.items_done > 0,
+                "{name}: {} writes nothing",
+                fix.name()
+            );
         }
     }
 }
@@ -120,7 +124,7 @@ fn a_preset_and_its_keys_get_the_same_remedies() {
     // Another lock replaces the library, too.
     let [preset, mut written] = [preset, written].map(|document| {
         let fixes = listed(&document).fixes.into_iter().filter(|fix| fix.sort() != Sort::OtherLock);
-        let first: Vec<_> = fixes.take(3).map(|fix| (fix.name, fix.changes)).collect();
+        let first: Vec<_> = fixes.take(3).map(|fix| (fix.name(), fix.changes)).collect();
         (first, document.protections(&document.scenario().unwrap()))
     });
     // Redisson has no setting for a margin.
@@ -266,7 +270,9 @@ fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
 fn a_lease_that_trades_a_lost_lock_for_a_stuck_one_is_not_offered() {
     let fixes = finished(FixSearch::of(&document("renewal-during-election", &[])).unwrap());
     assert!(fixes.fixes.iter().all(|fix| fix.remedies[0].kind != RemedyKind::LongerLease), "{fixes:#?}");
-    assert!(fixes.fixes[0].removes && fixes.tried.iter().any(|tried| tried.starts_with("a lease of")));
+    assert!(
+        fixes.fixes[0].removes && fixes.tried_phrases().iter().any(|tried| tried.starts_with("a lease of"))
+    );
 }
 
 #[test]
@@ -303,5 +309,5 @@ fn only_a_check_at_the_store_is_a_complete_fix_for_damage() {
     let is_complete = |kind| fixes.is_complete(of_kind(&fixes, kind));
     assert_eq!([RemedyKind::Fence, RemedyKind::CheckBeforeWrite].map(is_complete), [true, false]);
     let lease = of_kind(&fixes, RemedyKind::LongerLease);
-    assert_eq!(lease.still_breaks[0].condition, "W1's pause lasts 20.001 s");
+    assert_eq!(lease.still_breaks[0].condition(), "W1's pause lasts 20.001 s");
 }

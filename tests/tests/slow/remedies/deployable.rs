@@ -100,7 +100,7 @@ fn a_claim_in_two_steps_gets_the_atomic_one_without_a_new_risk() {
             [("lock.ttl", "90s"), ("lock.claim", "set-then-expire"), ("duration", "140s"), ("fault", &fault)];
         let fixes = finished(FixSearch::of(&new(Workload::Job, "redis", PLAIN, &changes)).unwrap());
         let fix = fixes.with_purpose(explore::Purpose::Prevent).nth(place).unwrap();
-        assert!(has(fix, Kind::AtomicClaim), "{at}: {}", fix.name);
+        assert!(has(fix, Kind::AtomicClaim), "{at}: {}", fix.name());
         assert_eq!(fixes.failures[fix.repairs].failure, Failure::Stuck);
         let mut with_claim = fixes.fixes.iter().filter(|fix| has(fix, Kind::AtomicClaim));
         let adds_no_risk = |fix: &Fix| fix.still_breaks.iter().all(|run| run.origin != Origin::New);

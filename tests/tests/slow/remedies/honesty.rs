@@ -71,7 +71,7 @@ fn a_pause_whose_length_was_not_narrowed_down_defeats_a_fix_without_a_number() {
     let (fixed, pause) = (changed(&document, &check.changes), &check.still_breaks[0]);
     assert!(settled(&changed(&fixed, &pause.changes)).assessment.is_unsafe);
     assert_eq!(pause.claim.basis, Basis::Example);
-    assert!(!pause.condition.contains(|char: char| char.is_ascii_digit()), "{}", pause.condition);
+    assert!(!pause.condition().contains(|char: char| char.is_ascii_digit()), "{}", pause.condition());
 }
 
 #[test]
@@ -246,12 +246,12 @@ fn a_program_that_never_reads_is_named_first() {
     let fixes = listed(&ledger(&[("worker.A.program", program)]));
     assert!(
         fixes
-            .flaw
+            .flaw()
             .as_ref()
             .is_some_and(|flaw| fixes.headline().starts_with(flaw) && fixes.summary().starts_with(flaw))
     );
     assert_eq!(first_kinds(&fixes)[0], Kind::ReadProgress);
-    assert_eq!(listed(&ledger(&[("fault", PAUSE)])).flaw, None);
+    assert_eq!(listed(&ledger(&[("fault", PAUSE)])).flaw(), None);
 }
 
 #[test]
@@ -294,7 +294,7 @@ fn a_remedy_that_no_run_defeats_still_names_a_store_that_checks_nothing() {
     assert_ne!(fixes.lines_of(lease).limit, fixes.lines_of(&with_check).limit);
     for fix in &fixes.fixes {
         let changes_store = fix.changes.iter().any(|change| change.path == "store.report.kind");
-        assert_eq!(fix.has_unchecked_store, !changes_store, "{}", fix.name);
+        assert_eq!(fix.has_unchecked_store, !changes_store, "{}", fix.name());
     }
 }
 

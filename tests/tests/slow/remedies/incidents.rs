@@ -121,7 +121,7 @@ fn fix_names_the_real_remedy_of_reports_about_clients_queues_and_schedules() {
         assert!(
             found.is_some_and(|fix| fix.removes),
             "{name}: {:?}",
-            fixes.iter().map(|fix| &fix.name).collect::<Vec<_>>()
+            fixes.iter().map(|fix| fix.name()).collect::<Vec<_>>()
         );
     }
 }

@@ -107,13 +107,13 @@ fn removes_what_it_claims(document: &Document, fixes: &Fixes, fix: &Fix) {
     let (before, after) = (settled(&failed), settled(&changed(&failed, &fix.changes)));
     let is_behind_schedule = run.failure == Failure::Stuck && before.is_stuck_with_missed_periods;
     assert!(run.failure.is_in(before.assessment) || is_behind_schedule, "{run:?}");
-    assert!(!fix.removes || !run.failure.is_in(after.assessment), "{}", fix.name);
-    assert!(adds_no_damage_or_undone_work(&before, &after), "{}", fix.name);
+    assert!(!fix.removes || !run.failure.is_in(after.assessment), "{}", fix.name());
+    assert!(adds_no_damage_or_undone_work(&before, &after), "{}", fix.name());
     let fixed = changed(document, &fix.changes);
-    assert!(adds_no_damage_or_undone_work(&settled(document), &settled(&fixed)), "{}", fix.name);
+    assert!(adds_no_damage_or_undone_work(&settled(document), &settled(&fixed)), "{}", fix.name());
     if run.failure == Failure::Stuck {
-        assert!(after.longest_idle < before.longest_idle, "{}", fix.name);
-        assert!(fixes.effect_of(fix).contains(&rounded_length(after.longest_idle)), "{}", fix.name);
+        assert!(after.longest_idle < before.longest_idle, "{}", fix.name());
+        assert!(fixes.effect_of(fix).contains(&rounded_length(after.longest_idle)), "{}", fix.name());
     }
 }
 
@@ -121,12 +121,12 @@ fn figures_are_simulated(document: &Document, fixes: &Fixes, fix: &Fix) {
     let fixed = changed(document, &fix.changes);
     for run in &fix.still_breaks {
         let worst = Failure::of(settled(&changed(&fixed, &run.changes)).assessment);
-        assert!(worst.is_some_and(|worst| worst <= run.failure), "{}: {}", fix.name, run.condition);
+        assert!(worst.is_some_and(|worst| worst <= run.failure), "{}: {}", fix.name(), run.condition());
     }
     let calm = simulate(&without_faults(&fixed));
     if calm.inputs_taken < 20_000 {
         let renewals = report::load(&calm).renewals_per_ks as f64 / 1_000.0;
-        assert!((renewals - fix.cost.renewals_per_second).abs() < 0.002, "{}", fix.name);
+        assert!((renewals - fix.cost.renewals_per_second).abs() < 0.002, "{}", fix.name());
     }
     let Some(limit) = fix.limit else { return };
     let length = &fix.still_breaks[0].changes.last().unwrap().path;
@@ -135,7 +135,7 @@ fn figures_are_simulated(document: &Document, fixes: &Fixes, fix: &Fix) {
     for nth in 0..13 {
         let at = Dur(Span::from_millis(calm.scenario.duration.as_micros() / 13_000 * nth));
         run.set(&length.replace(".for", ".at"), &at.to_string()).unwrap();
-        assert!(!settled(&run).assessment.is_unsafe, "{}: {limit:?} at {at}", fix.name);
+        assert!(!settled(&run).assessment.is_unsafe, "{}: {limit:?} at {at}", fix.name());
     }
 }
 
@@ -184,7 +184,7 @@ fn each_remedy_costs_the_takeover_of_its_sheet() {
         assert!(fixes.len() > 1, "{name}");
         for fix in fixes {
             let sheet = sheet_takeover(&changed(&document, &fix.changes));
-            assert_eq!(Some(fix.cost.takeover), sheet, "{name}: {}", fix.name);
+            assert_eq!(Some(fix.cost.takeover), sheet, "{name}: {}", fix.name());
         }
     }
 }

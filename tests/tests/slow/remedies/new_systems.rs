@@ -58,7 +58,7 @@ mod laws {
                 let with_text = fix.remedies.iter().filter(|remedy| !remedy.texts.is_empty());
                 let changes: Vec<_> = with_text.flat_map(|remedy| remedy.changes.clone()).collect();
                 if is_unsafe(changed(&document, &changes)) && !is_unsafe(document.clone()) {
-                    wrong.push(format!("{system:?}: {}", fix.name));
+                    wrong.push(format!("{system:?}: {}", fix.name()));
                 }
             }
         }
@@ -102,7 +102,7 @@ fn no_remedy_works_only_because_a_leaders_loop_ends() {
         let mut endless = changed(&document, &fix.changes);
         endless.set("worker.A.program.2.repeat", "1000").unwrap();
         endless.set("duration", "20m").unwrap();
-        assert!(!settled(&endless).assessment.is_unsafe, "{}", fix.name);
+        assert!(!settled(&endless).assessment.is_unsafe, "{}", fix.name());
     }
 }
 
@@ -114,7 +114,7 @@ fn no_remedy_makes_damage_more_frequent() {
     let before = found.shares.unwrap().of(Failure::Damage);
     assert!(before > 0.0 && !found.fixes.is_empty());
     for fix in &found.fixes {
-        assert!(fix.shares.unwrap().of(Failure::Damage) <= before, "{}", fix.name);
+        assert!(fix.shares.unwrap().of(Failure::Damage) <= before, "{}", fix.name());
     }
 }
 
@@ -129,7 +129,12 @@ fn a_remedy_that_needs_every_server_has_a_new_risk() {
         outage.set("duration", "10m").unwrap();
         let has_risk =
             fix.still_breaks.iter().any(|run| (run.failure, run.origin) == (Failure::Stuck, Origin::New));
-        assert_eq!(has_risk, settled(&outage).assessment.availability == Availability::Stuck, "{}", fix.name);
+        assert_eq!(
+            has_risk,
+            settled(&outage).assessment.availability == Availability::Stuck,
+            "{}",
+            fix.name()
+        );
     }
 }
 

@@ -9,7 +9,7 @@ use super::{changed, document, listed, options, settled};
 fn only(fixes: &Fixes, kind: Kind) -> &Fix {
     let found = fixes.fixes.iter().find(|fix| fix.remedies.len() == 1 && fix.remedies[0].kind == kind);
     found.unwrap_or_else(|| {
-        panic!("{kind:?}: {:?}", fixes.fixes.iter().map(|fix| &fix.name).collect::<Vec<_>>())
+        panic!("{kind:?}: {:?}", fixes.fixes.iter().map(|fix| fix.name()).collect::<Vec<_>>())
     })
 }
 
@@ -23,7 +23,7 @@ fn lock_at_least_for_counts_from_the_grant_and_exceeds_the_skew() {
             assert_eq!(settled(&entered).verdict.duplicates, 0, "{name}, {clock}");
         }
     }
-    assert_eq!(listed(&document("short-cron-task", &[])).flaw, None);
+    assert_eq!(listed(&document("short-cron-task", &[])).flaw(), None);
 }
 
 #[test]
@@ -66,6 +66,6 @@ fn copies_of_a_worker_stay_alike() {
     );
     for fix in &fixes {
         let workers = changed(&late, &fix.changes).scenario().unwrap().worker;
-        assert_eq!(workers[0].renew, workers[1].renew, "{}", fix.name);
+        assert_eq!(workers[0].renew, workers[1].renew, "{}", fix.name());
     }
 }

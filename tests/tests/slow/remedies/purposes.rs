@@ -89,7 +89,7 @@ fn a_fault_that_waits_for_an_event_is_varied() {
 fn a_remedy_that_works_is_never_tried_without_success() {
     let document = untitled(JOB, &[PAUSE]);
     for budget in [1_000, 3_000, 10_000, 30_000, 100_000] {
-        let tried = finished(FixSearch::of(&document).unwrap().with_budget(budget)).tried;
+        let tried = finished(FixSearch::of(&document).unwrap().with_budget(budget)).tried_phrases();
         assert!(tried.iter().all(|phrase| !phrase.contains("version check")), "{budget}: {tried:?}");
     }
 }

@@ -62,7 +62,7 @@ mod laws {
             for fix in crate::remedies::finished(search).with_purpose(Protect) {
                 checked += 1;
                 let pauses = harmful_pauses(&changed(&document, &fix.changes));
-                wrong.extend(pauses.first().map(|pause| format!("{name}: {}: {pause}", fix.name)));
+                wrong.extend(pauses.first().map(|pause| format!("{name}: {}: {pause}", fix.name())));
             }
         }
         assert!(wrong.is_empty() && checked > 0, "{wrong:#?}");

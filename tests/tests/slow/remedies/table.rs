@@ -122,8 +122,8 @@ mod laws {
                 for (column, cell) in
                     answer.table.columns.iter().zip(row.cells.iter().flatten()).filter(is_limit)
                 {
-                    if fix.removes && fix.still_breaks.iter().all(|run| run.condition != cell.condition) {
-                        wrong.push(format!("{name}: {} hides {}", fix.name, column.name()));
+                    if fix.removes && fix.still_breaks.iter().all(|run| run.condition() != cell.condition()) {
+                        wrong.push(format!("{name}: {} hides {}", fix.name(), column.name()));
                     }
                 }
             }

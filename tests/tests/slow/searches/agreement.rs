@@ -112,7 +112,7 @@ mod laws {
                 fix.apply(&mut fixed).unwrap();
                 let after = served(&fixed);
                 if before.iter().any(|store| !after.contains(store)) {
-                    wrong.push(format!("{name}: with {}, a store gets no work", fix.name));
+                    wrong.push(format!("{name}: with {}, a store gets no work", fix.name()));
                 }
             }
         }

@@ -236,7 +236,7 @@ mod laws {
         for (name, document) in FLAWED.into_iter().flat_map(variants) {
             let answer = search(&document, &Bounds::default().kinds, Bounds::default().budget);
             if !(answer.has_flaw && shows_stale_write(&answer) && answer.result.runs <= 200) {
-                wrong.push(format!("{name}: {} {:?}", answer.sentence(), answer.instruction));
+                wrong.push(format!("{name}: {} {:?}", answer.sentence(), answer.instruction()));
             }
             if !matches!(Safety::warning(&document), Some(Safety::Exposed { .. })) {
                 wrong.push(format!("{name}: a report has no warning"));
@@ -252,7 +252,7 @@ mod laws {
             let answer = search(&document, &[FaultKind::Pause], 120);
             let warning = Safety::warning(&document);
             if answer.has_flaw || !answer.repeats_write || warning.is_some() {
-                wrong.push(format!("{name}: {} {:?} {warning:?}", answer.sentence(), answer.instruction));
+                wrong.push(format!("{name}: {} {:?} {warning:?}", answer.sentence(), answer.instruction()));
             }
         }
         assert_eq!(wrong, [""; 0]);
@@ -284,7 +284,7 @@ fn a_pause_outlasts_the_margin_and_the_offset_that_delay_a_takeover() {
 fn the_answer_names_the_lines_around_the_pause() {
     for (design, lines) in FLAWED.into_iter().zip([[2, 5], [5, 6], [2, 5]]) {
         let answer = search(&design.on("etcd", LEASES[1]), &Bounds::default().kinds, 1_000);
-        let instruction = answer.instruction.unwrap();
+        let instruction = answer.instruction().unwrap();
         let named: Vec<usize> =
             (1..10).filter(|line| instruction.contains(&format!("(line {line})"))).collect();
         assert_eq!(named, lines, "{instruction}");

@@ -74,7 +74,7 @@ mod laws {
             // The column of the scenario's own fault also has that fault as it is written, which no other answer tries.
             let has_own_failure = fixes.failures.first().is_some_and(|run| run.changes.is_empty());
             for (column, cell) in table.columns.iter().zip(table.rows[0].cells.iter().flatten()) {
-                if !(has_own_failure && cell.condition.is_empty()) {
+                if !(has_own_failure && cell.condition().is_empty()) {
                     answers.push((*column, cell.mark()));
                 }
             }
@@ -100,7 +100,7 @@ mod laws {
                 };
                 let run = settled(&FixCell::run(&document, cell.changes.as_ref().unwrap()).unwrap());
                 if !failure.occurs_in(&run) || run.assessment.is_unsafe {
-                    wrong.push(format!("{name}: no {failure:?} in the run if {}", cell.condition));
+                    wrong.push(format!("{name}: no {failure:?} in the run if {}", cell.condition()));
                 }
             }
         }

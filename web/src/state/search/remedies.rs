@@ -145,7 +145,7 @@ impl Remedy {
             text: sample.text,
         });
         Some(Self {
-            name: fix.name.clone(),
+            name: fix.name(),
             cost: if fixes.is_over { in_page_words(&price) } else { String::new() },
             condition: in_page_words(format!("{precondition} {risks}").trim()),
             limit: in_page_words(&limit),

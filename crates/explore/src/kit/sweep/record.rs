@@ -7,7 +7,7 @@ use scenario::{Data, Judged, Simulation, StepsReached, Unsettled};
 use super::Survey;
 use super::job::actions;
 use crate::kit::catalogue::{Entry, Role};
-use crate::kit::labels::coverage::{Covered, unreached_step};
+use crate::kit::covered::{Covered, Unreached};
 use crate::kit::new_fault::NewFault;
 use crate::kit::violation::{Harm, Violation};
 
@@ -180,11 +180,11 @@ impl Record {
     }
 }
 
-/// Names the steps that no run has come to. The first worker with a list of steps stands for all that have it.
-fn unreached(records: &[&Record], scenario: &Scenario, with_shutdown: bool) -> Vec<String> {
+/// Returns the steps that no run has come to. The first worker with a list of steps stands for all that have it.
+fn unreached(records: &[&Record], scenario: &Scenario, with_shutdown: bool) -> Vec<Unreached> {
     let mut all = Vec::new();
     for is_shutdown in [false].into_iter().chain(with_shutdown.then_some(true)) {
-        let (name, workers) = (if is_shutdown { "shutdown" } else { "program" }, &scenario.worker);
+        let workers = &scenario.worker;
         let list = |nth: usize| if is_shutdown { &workers[nth].shutdown } else { &workers[nth].program };
         let count = |reached: &StepsReached| if is_shutdown { reached.shutdown } else { reached.program };
         for nth in (0..workers.len()).filter(|nth| (0..*nth).all(|earlier| list(earlier) != list(*nth))) {
@@ -194,7 +194,9 @@ fn unreached(records: &[&Record], scenario: &Scenario, with_shutdown: bool) -> V
                 .map(|(_, reached)| count(reached))
                 .max();
             let steps = actions(list(nth).as_deref()).into_iter().enumerate().skip(furthest.unwrap_or(0));
-            all.extend(steps.map(|(index, step)| unreached_step(&workers[nth].name, name, index, step)));
+            all.extend(
+                steps.map(|(index, step)| Unreached::new(&workers[nth].name, is_shutdown, index, step)),
+            );
         }
     }
     all

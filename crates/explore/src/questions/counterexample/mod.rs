@@ -44,9 +44,7 @@ pub use self::result::{
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::rounded_up;
 use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};
-use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults::limits;
-use crate::kit::labels::instruction::instruction;
+use crate::kit::covered::Covered;
 use crate::kit::new_fault::Form;
 use crate::kit::outcome::Outcome;
 use crate::kit::runner::Work;
@@ -317,24 +315,16 @@ impl CounterexampleSearch {
         self.clone().collected().0
     }
 
-    /// Returns the result with its meaning for the workers' program. Simulates the run that was found once more.
+    /// Returns the result with its meaning for the workers' program.
     pub fn answer(&self) -> SearchAnswer {
         let (result, search) = self.clone().collected();
-        let shown =
-            result.found.as_ref().and_then(|found| Some((&found.document, found.document.scenario().ok()?)));
         SearchAnswer {
-            instruction: shown.and_then(|(document, scenario)| instruction(document, &simulate(&scenario))),
             has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
             repeats_write: search.retry.is_some(),
             retry: search.retry,
             gets_work_done: search.space.survey.gets_work_done,
             covered: search.swept(),
-            limits: self
-                .space
-                .document
-                .scenario()
-                .ok()
-                .and_then(|scenario| limits(&scenario, &result.scope.kinds)),
+            scenario: self.space.document.scenario().ok(),
             result,
         }
     }
@@ -467,25 +457,10 @@ impl CounterexampleSearch {
         if let Some(known) = self.disruptions.iter_mut().find(|known| known.availability == availability) {
             known.runs += 1;
         } else if availability != Availability::Ok {
-            let first = self.describe(faults).unwrap_or_else(|| "no fault".to_owned());
+            let first =
+                self.space.with_faults(faults).ok().and_then(|(document, _)| document.scenario().ok());
             let place = self.disruptions.partition_point(|worse| worse.availability > availability);
             self.disruptions.insert(place, Disruption { availability, runs: 1, first });
         }
-    }
-
-    /// Returns faults in words, if there are any.
-    fn describe(&self, faults: &[Placed]) -> Option<String> {
-        let (topology, _) = topology::plan(&self.space.with_faults(faults).ok()?.0.scenario().ok()?);
-        let texts: Vec<String> = topology
-            .faults
-            .iter()
-            .map(|fault| {
-                let start = fault.at.unwrap_or_default().since(SimTime::ZERO);
-                let lasts =
-                    fault.span.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
-                format!("{} at {}{lasts}", fault.noun(), exact_time(start))
-            })
-            .collect();
-        (!texts.is_empty()).then(|| join_words(&texts, "and"))
     }
 }

@@ -1,12 +1,12 @@
 //! The result of a search for counterexamples.
 
-use document::model::FaultKind;
+use document::model::{FaultKind, Scenario};
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
 
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::outcome::{Failure, Outcome};
 
 /// A [`SearchResult`] with its meaning for the workers' program.
@@ -14,9 +14,7 @@ use crate::kit::outcome::{Failure, Outcome};
 #[non_exhaustive]
 pub struct SearchAnswer {
     pub result: SearchResult,
-    /// The faults that were found, in terms of the listing: "Pause A between the check (line 5) and the write (line 6) for 12 s."
-    pub instruction: Option<String>,
-    /// True if these faults show a flaw of the lock or the fence, and not only a repeated write.
+    /// True if the faults that were found show a flaw of the lock or the fence, and not only a repeated write.
     pub has_flaw: bool,
     /// True if some run has damage because a holder repeats its own write: both copies take effect, or the late one replaces a
     /// newer value.
@@ -25,8 +23,8 @@ pub struct SearchAnswer {
     pub gets_work_done: bool,
     /// Verdict of the first run with a repeated write.
     pub(crate) retry: Option<Verdict>,
-    /// Sentences about what the search has not tried, and what the model leaves out.
-    pub(crate) limits: Option<String>,
+    /// The examined scenario.
+    pub(crate) scenario: Option<Scenario>,
     /// The single faults.
     pub(crate) covered: Covered,
 }
@@ -63,12 +61,12 @@ pub struct SearchResult {
 }
 
 /// Judged runs whose availability was the same, and not `ok`.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Disruption {
     pub availability: Availability,
     pub runs: u64,
-    /// Faults of the first such run, in words.
-    pub first: String,
+    /// The first such run.
+    pub first: Option<Scenario>,
 }
 
 /// Reason for which a search ended.

@@ -9,7 +9,6 @@ use scenario::{Judged, Run, Trial};
 
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
-use super::labels::{name, phrase};
 use super::own_fault::fails_at_another_start;
 use super::purpose::removes_cause;
 use super::variations::harm;
@@ -32,8 +31,8 @@ pub(super) struct Candidate {
 #[derive(Clone, Debug)]
 pub(super) struct Tried {
     pub(super) candidate: Candidate,
-    /// Phrase of the edit, or of the last one that was simulated. `None` if the runs do not show whether it helps.
-    pub(super) phrase: Option<String>,
+    /// The edits, or the last ones that were simulated. `None` if the runs do not show whether it helps.
+    pub(super) remedies: Option<Vec<Remedy>>,
     /// True if the run differs, so that a further remedy may complete this one.
     pub(super) has_effect: bool,
     pub(super) fails: Fails,
@@ -170,7 +169,7 @@ impl Attempt<'_> {
             duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
         let tried = Tried {
             candidate: candidate.clone(),
-            phrase: last.map(|_| phrase(&remedies)),
+            remedies: last.map(|_| remedies.clone()),
             has_effect,
             fails: Fails::default(),
             is_varied: false,
@@ -181,7 +180,6 @@ impl Attempt<'_> {
         let fails_at_most_starts = best.fails.at_other_starts * 2 > goal.other_starts.len();
         let known = errors(&subject.document);
         let fix = Fix {
-            name: name(&remedies),
             harm: harm(None, &best.written),
             proven: false,
             limit: None,

@@ -11,7 +11,7 @@ use super::system;
 use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::claim::Basis;
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Hit, Record};
@@ -180,7 +180,7 @@ pub(super) fn this_run(runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> S
         after
     };
     let Some(after) = after else { return Ok(FixCell::untried(run.failure)) };
-    let mut cell = FixCell::of_run(run.failure, run.condition.clone(), run.changes.clone(), after);
+    let mut cell = FixCell::of_run(run.failure, run.deviation.clone(), run.changes.clone(), after);
     if fix.repairs == 0 && !fix.removes {
         cell.result = CellResult::Reduced;
     }

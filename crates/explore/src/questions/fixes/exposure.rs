@@ -3,9 +3,9 @@
 use document::ValueChange;
 
 use super::goal::Subject;
-use super::labels::NO_FAULT;
 use super::variations::Range;
 use super::{Failure, FixColumn, Origin};
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::questions::locks::Shown;
 
@@ -14,7 +14,7 @@ use crate::questions::locks::Shown;
 pub(super) struct Exposure {
     pub(super) failure: Failure,
     pub(super) origin: Origin,
-    pub(super) condition: String,
+    pub(super) deviation: Deviation,
     pub(super) changes: Vec<ValueChange>,
     pub(super) has_fault: bool,
     /// All starts of its fault; `None` if that needs further changes of the document.
@@ -30,14 +30,14 @@ impl Exposure {
             damaged.min_by_key(|(_, shown)| shown.added.as_ref().is_some_and(|hit| hit.has_repeat))?;
         let mut exposure = Self::of(shown, Failure::Damage);
         if let Some(changes) = shown.without_fault.clone() {
-            exposure = Self { condition: NO_FAULT.to_owned(), changes, has_fault: false, ..exposure };
+            exposure = Self { deviation: Deviation::NoFault, changes, has_fault: false, ..exposure };
         } else if let Some(hit) = &shown.added
             && !shown.has_added_rival
             && (hit.fault.on.len() == 1 || !hit.fault.other_side.is_empty())
             && let Some(range) = Range::of_added(subject, &hit.fault, hit.at)
         {
-            let (condition, changes) = (range.condition(hit.at), range.changes(hit.at));
-            exposure = Self { condition, changes, range: Some(range), ..exposure };
+            let (deviation, changes) = (range.deviation(hit.at), range.changes(hit.at));
+            exposure = Self { deviation, changes, range: Some(range), ..exposure };
         }
         Some((*column, exposure))
     }
@@ -52,8 +52,8 @@ impl Exposure {
     }
 
     fn of(shown: &Shown, failure: Failure) -> Self {
-        let (condition, changes) = (shown.condition.clone(), shown.changes.clone());
+        let (deviation, changes) = (shown.deviation.clone(), shown.changes.clone());
         let origin = if shown.is_own_retry { Origin::RepeatedWrite } else { Origin::Remains };
-        Self { failure, origin, condition, changes, has_fault: true, range: None }
+        Self { failure, origin, deviation, changes, has_fault: true, range: None }
     }
 }

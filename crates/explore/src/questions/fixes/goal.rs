@@ -12,7 +12,6 @@ use super::variations::{Range, shares, with_length};
 use super::{Cost, FailedRun, Failure, FixColumn, Origin, Shares};
 use crate::kit::bisect::bisect;
 use crate::kit::catalogue::Lengths;
-use crate::kit::labels::faults::noun;
 use crate::kit::outcome::stores_with_work;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
@@ -169,10 +168,10 @@ pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Optio
 
 /// Returns the goal for a run with other faults than the document's.
 pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposure) -> Step<Option<Goal>> {
-    let Exposure { failure, origin, condition, changes, has_fault, .. } = exposure.clone();
+    let Exposure { failure, origin, deviation, changes, has_fault, .. } = exposure.clone();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let Some(judged) = runner.settle(&|| document.scenario().ok())? else { return Ok(None) };
-    let run = FailedRun::example(failure, condition, changes, judged, origin);
+    let run = FailedRun::example(failure, deviation, changes, judged, origin);
     let needs_protection = has_fault && failure == Failure::Damage;
     Ok(Some(Goal {
         run,
@@ -193,18 +192,18 @@ fn goal_of(
     varied: Option<(&Range, Span)>,
 ) -> Step<Option<Goal>> {
     let written = if varied.is_none() { subject.written } else { None };
-    let (condition, changes) =
-        varied.map(|(range, step)| (range.condition(step), range.changes(step))).unwrap_or_default();
+    let (deviation, changes) =
+        varied.map(|(range, step)| (range.deviation(step), range.changes(step))).unwrap_or_default();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
     let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
     let is_open_ended = subject.is_open_ended() || subject.has_added_fault;
-    let mut run = FailedRun::example(failure, condition, changes, judged, Origin::Remains);
+    let mut run = FailedRun::example(failure, deviation, changes, judged, Origin::Remains);
     let mut decisive = None;
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
         if let Some(tolerated) = tolerated(runner, &document, fault, failure)? {
             (run.tolerated, decisive) =
-                ((!is_open_ended).then(|| (noun(fault), tolerated)), Some(fault.clone()));
+                ((!is_open_ended).then(|| (fault.clone(), tolerated)), Some(fault.clone()));
             break;
         }
     }

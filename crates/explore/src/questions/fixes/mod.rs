@@ -26,12 +26,12 @@ mod choice;
 mod cost;
 mod exposure;
 pub(crate) mod goal;
-pub(crate) mod labels;
 pub(crate) mod order;
 mod outage;
 mod own_fault;
 mod price;
 mod purpose;
+mod remark;
 mod rows;
 mod search;
 pub(crate) mod system;
@@ -40,6 +40,7 @@ mod tuned;
 mod variations;
 
 use document::lint::Rule;
+use document::model::{Fault, Scenario};
 use document::product::{Evidence, Snippet};
 use document::remedies::{Remedy, RemedyKind, Sort};
 use document::{Document, Problem, ValueChange};
@@ -47,14 +48,17 @@ use kernel::Span;
 use scenario::Judged;
 
 pub use self::purpose::Purpose;
+pub(crate) use self::remark::{Harmless, Remark};
 pub use self::search::FixSearch;
 pub use self::table::{CellResult, FixCell, FixColumn, FixTable, FixTableRow};
+pub(crate) use self::variations::Examined;
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
+use crate::kit::deviation::Deviation;
 use crate::kit::outcome::Failure;
 use crate::questions::safety::Safety;
 
 /// Failures of a scenario, and the changes that repair them.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Fixes {
     /// Share of harmful values without a fix, from 0 to 1, over all examined lengths of the fault. That of
     /// the scenario as written if no value varies, or if only that run does harm.
@@ -71,14 +75,13 @@ pub struct Fixes {
     pub at_duration: Option<Failure>,
     /// Runs that went wrong, and on which the remedies were tried.
     pub failures: Vec<FailedRun>,
-    /// Values that were varied, as noun phrases.
-    pub varied: Vec<String>,
+    pub(crate) varied: Vec<Examined>,
     /// Outcome of these values without a fix.
     pub shares: Option<Shares>,
     /// Indices of the failures that no remedy removes.
     pub unrepaired: Vec<usize>,
     /// Single remedies that were simulated to the end and did not help.
-    pub tried: Vec<String>,
+    pub tried: Vec<Vec<Remedy>>,
     /// False while the search runs.
     pub is_over: bool,
     /// Name of a store that checks nothing.
@@ -89,24 +92,18 @@ pub struct Fixes {
     pub steps: u64,
     /// Basis of the model of the workers' product.
     pub evidence: Evidence,
-    /// Sentences about the values that an import has assumed.
-    pub assumed: Vec<String>,
     /// True if a log gives only a lower bound for the length of a fault, or a cause that no duration repairs. Only
     /// remedies for damage that have no duration are then tried. Also true if no run fails, but the scenario lacks an
     /// event of its log.
     pub is_open_ended: bool,
-    /// Duration of the scenario. The runs of the search continue until they have settled.
-    pub duration: Span,
-    /// Sentence about a [likely mistake](scenario::why::flaw) in the document itself. If the scenario as written has no
-    /// failure, sentences about what that result leaves out.
-    pub flaw: Option<String>,
+    /// The examined scenario. The runs of the search continue past its duration, until they have settled.
+    pub(crate) scenario: Scenario,
+    pub(crate) remark: Option<Remark>,
 }
 
 /// Change of a document that repairs a failure.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fix {
-    /// Name for a label or a button: "A fence at billing".
-    pub name: String,
     /// Changes for [`Document::set`], in order.
     pub changes: Vec<ValueChange>,
     /// Share of values that still do harm, from 0 to 1, over all examined lengths of the fault.
@@ -294,13 +291,12 @@ pub struct Cost {
 #[derive(Clone, PartialEq, Debug)]
 pub struct FailedRun {
     pub failure: Failure,
-    /// Clause such as "A's pause starts at 4 s". Empty for the scenario as written.
-    pub condition: String,
+    pub(crate) deviation: Deviation,
     /// Changes of the document that give this run.
     pub changes: Vec<ValueChange>,
     pub judged: Judged,
-    /// Name of a fault, and a shorter length with which this run does not have the failure.
-    pub tolerated: Option<(String, Span)>,
+    /// A fault, and a shorter length with which this run does not have the failure.
+    pub tolerated: Option<(Fault, Span)>,
     pub origin: Origin,
     /// Claim whose witness this run is: the limit of a fault, or an example.
     pub claim: Claim,
@@ -321,13 +317,17 @@ pub enum Origin {
 impl FailedRun {
     fn example(
         failure: Failure,
-        condition: String,
+        deviation: Deviation,
         changes: Vec<ValueChange>,
         judged: Judged,
         origin: Origin,
     ) -> Self {
         let claim = Claim::example(failure, changes.clone());
-        Self { failure, condition, changes, judged, tolerated: None, origin, claim }
+        Self { failure, deviation, changes, judged, tolerated: None, origin, claim }
+    }
+
+    pub(crate) const fn is_as_written(&self) -> bool {
+        matches!(self.deviation, Deviation::AsWritten)
     }
 
     const fn varies_own_fault(&self) -> bool {

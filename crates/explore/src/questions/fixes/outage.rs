@@ -5,8 +5,8 @@ use kernel::Span;
 use scenario::Judged;
 
 use super::goal::Subject;
-use super::labels::stays_down;
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::deviation::Deviation;
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{remedied, scenario_with};
@@ -31,7 +31,13 @@ pub(super) fn blocked_run(runner: &mut Runner, subject: &Subject, fix: &Fix) -> 
         if unchanged.is_some_and(|run| !is_blocked(&run)) {
             let failure =
                 if Failure::Stuck.is_in(judged.assessment) { Failure::Stuck } else { Failure::NoProgress };
-            return Ok(Some(FailedRun::example(failure, stays_down(server), changes, judged, Origin::New)));
+            return Ok(Some(FailedRun::example(
+                failure,
+                Deviation::ServerDown(server.clone()),
+                changes,
+                judged,
+                Origin::New,
+            )));
         }
     }
     Ok(None)

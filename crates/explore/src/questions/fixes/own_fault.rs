@@ -10,14 +10,14 @@ use kernel::Span;
 use scenario::{Judged, Trial};
 
 use super::goal::Goal;
-use super::labels::{end_together, lasts, resized, starts_at};
 use super::system::at_other_starts;
 use super::table::{CellResult, FixCell};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::catalogue::{Lengths, outlasting};
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::new_fault::Form;
 use crate::kit::remedy_set::has_searched_duration;
 use crate::kit::runner::{Runner, Step};
@@ -173,8 +173,10 @@ impl<'a> Repaired<'a> {
         let have_one_end = timed.iter().all(|fault| written_end(fault) == first_end);
         for end in lengths.unwrap_or_default().into_iter().map(|length| last_start + length) {
             let together = timed.iter().map(|(fault, at)| with_length(fault, end.saturating_sub(*at)));
-            let mut cases: Vec<(String, Vec<ValueChange>)> =
-                vec![(end_together(&timed, end), together.collect())];
+            let mut cases: Vec<(Deviation, Vec<ValueChange>)> = vec![(
+                Deviation::CommonEnd(timed.iter().map(|(fault, _)| (*fault).clone()).collect(), end),
+                together.collect(),
+            )];
             if first_end < end && !have_one_end {
                 let further = end.saturating_sub(first_end);
                 let longer =
@@ -182,9 +184,9 @@ impl<'a> Repaired<'a> {
                 let faults: Vec<&Fault> = timed.iter().map(|(fault, _)| *fault).collect();
                 cases.push((resized(&faults, true), longer.collect()));
             }
-            for (condition, changes) in cases {
+            for (deviation, changes) in cases {
                 let judged = runner.settle(&|| scenario_with(&self.document, &changes))?;
-                let cell = judged.map(|judged| self.cell_of(condition, &changes, judged));
+                let cell = judged.map(|judged| self.cell_of(deviation, &changes, judged));
                 if cell.as_ref().is_some_and(|cell| cell.result == CellResult::Fails) {
                     return Ok(cell);
                 }
@@ -193,8 +195,8 @@ impl<'a> Repaired<'a> {
         Ok(None)
     }
 
-    fn cell_of(&self, condition: String, changes: &[ValueChange], judged: Judged) -> FixCell {
-        FixCell::of_run(self.goal.run.failure, condition, [&self.goal.run.changes, changes].concat(), judged)
+    fn cell_of(&self, deviation: Deviation, changes: &[ValueChange], judged: Judged) -> FixCell {
+        FixCell::of_run(self.goal.run.failure, deviation, [&self.goal.run.changes, changes].concat(), judged)
     }
 
     /// Returns the cell for the run that a sweep has found, if the document with its fault confirms it.
@@ -210,16 +212,18 @@ impl<'a> Repaired<'a> {
         // A fault that was found is not dropped for lack of the run that confirms it.
         runner.lift_limit();
         let Some(judged) = runner.settle(&|| scenario_with(&self.document, &own))? else { return Ok(None) };
-        let mut cell = self.cell_of(String::new(), &own, judged);
+        let mut cell = self.cell_of(Deviation::AsWritten, &own, judged);
         let Some(run) = &mut cell.failed else { return Ok(None) };
         let varies_length = matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend);
         let length = if varies_length { hit.fault.length } else { None };
         let reach =
             if run.failure == self.goal.run.failure { self.reach(runner, swept, lock)? } else { None };
-        run.condition = match (length, hit.fault.size().zip(size_of(fault))) {
-            (Some(length), _) => lasts(fault, length, reach.is_some()),
+        run.deviation = match (length, hit.fault.size().zip(size_of(fault))) {
+            (Some(length), _) => {
+                Deviation::Length { fault: Box::new(fault.clone()), length, is_least: reach.is_some() }
+            }
             (None, Some((size, own))) if size != own => resized(&[fault], size > own),
-            (None, _) => starts_at(fault, hit.at),
+            (None, _) => Deviation::Start(Box::new(fault.clone()), hit.at),
         };
         if length.is_some() {
             let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
@@ -236,7 +240,7 @@ impl<'a> Repaired<'a> {
             };
             run.claim = claim.about(&self.goal.run.changes).shown_by(run.changes.clone());
         }
-        Ok(Some(FixCell { reach, condition: run.condition.clone(), ..cell }))
+        Ok(Some(FixCell { reach, deviation: run.deviation.clone(), ..cell }))
     }
 
     /// Returns the longest length with which no start fails, if a round one near it also holds for such a fault of any worker.
@@ -270,6 +274,10 @@ pub(super) struct Reach {
     pub(super) length: Span,
     /// A round length below it, which also holds for such a fault of any worker.
     pub(super) round: Span,
+}
+
+fn resized(faults: &[&Fault], is_larger: bool) -> Deviation {
+    Deviation::Resized { faults: faults.iter().copied().cloned().collect(), is_larger }
 }
 
 /// Returns the jump of a clock, the delay of a message, or else the length.

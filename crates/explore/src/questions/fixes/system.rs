@@ -7,8 +7,8 @@ use document::{Document, FaultKey, Path};
 use scenario::Data;
 
 use super::FixColumn;
-use super::labels::starts_at;
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Budget, Query, Record, Sizes, Survey};
@@ -94,7 +94,7 @@ fn other_starts(runner: &mut Runner, document: &Document) -> Step<Option<Shown>>
                 data: assessment.data,
                 is_at_risk,
                 is_own_retry: false,
-                condition: starts_at(fault, hit.at),
+                deviation: Deviation::Start(Box::new(fault.clone()), hit.at),
                 changes: [survey.lengthening.clone(), vec![start]].concat(),
                 added: None,
                 without_fault: None,

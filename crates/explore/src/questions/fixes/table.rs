@@ -9,7 +9,8 @@ use super::goal::Subject;
 use super::own_fault::Reach;
 use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Step};
 use crate::kit::shown_run::{lasting_until, wait_after_work};
@@ -98,8 +99,7 @@ pub struct FixCell {
     pub data: Data,
     /// True if the result is worse than that of the scenario as it is.
     pub is_new: bool,
-    /// The fault of the cell's run as a clause; empty for the scenario as written.
-    pub condition: String,
+    pub(crate) deviation: Deviation,
     /// Changes of the examined document that give the run, with those of the remedy. `None` if no run was made.
     pub changes: Option<Vec<ValueChange>>,
     /// The mark that the cell has unless its result gives a worse one.
@@ -139,7 +139,7 @@ impl FixCell {
         }
         Some(FailedRun::example(
             failure,
-            self.condition.clone(),
+            self.deviation.clone(),
             self.changes.clone()?,
             judged,
             Origin::Remains,
@@ -171,7 +171,7 @@ impl FixCell {
             failure,
             data: Data::Open,
             is_new: false,
-            condition: String::new(),
+            deviation: Deviation::AsWritten,
             changes: None,
             least_mark: Mark::NoneFound,
             has_new_mark: false,
@@ -194,7 +194,7 @@ impl FixCell {
         Self {
             result: CellResult::Fails,
             data: run.judged.assessment.data,
-            condition: run.condition.clone(),
+            deviation: run.deviation.clone(),
             changes: Some(run.changes.clone()),
             judged: Some(run.judged),
             failed: Some(run.clone()),
@@ -206,25 +206,25 @@ impl FixCell {
     /// Returns the cell of one run. Damage counts whatever the failure.
     pub(super) fn of_run(
         failure: Failure,
-        condition: String,
+        deviation: Deviation,
         changes: Vec<ValueChange>,
         judged: Judged,
     ) -> Self {
         if let Some(failure) = [Failure::Damage, failure].into_iter().find(|one| one.occurs_in(&judged)) {
-            return Self::of_failed(FailedRun::example(failure, condition, changes, judged, Origin::Remains));
+            return Self::of_failed(FailedRun::example(failure, deviation, changes, judged, Origin::Remains));
         }
         let result =
             if judged.assessment.unsettled.is_some() { CellResult::Unknown } else { CellResult::Holds };
         let least_mark = Mark::of_undamaged(&judged);
         let (data, changes, judged) = (judged.assessment.data, Some(changes), Some(judged));
-        Self { result, data, condition, changes, least_mark, judged, ..Self::untried(failure) }
+        Self { result, data, deviation, changes, least_mark, judged, ..Self::untried(failure) }
     }
 
     pub(super) fn of_shown(shown: Shown) -> Self {
         if shown.is_own_retry {
             let run = FailedRun::example(
                 Failure::Damage,
-                shown.condition,
+                shown.deviation,
                 shown.changes,
                 shown.judged,
                 Origin::RepeatedWrite,
@@ -232,7 +232,7 @@ impl FixCell {
             return Self { covered: Some(shown.covered), ..Self::of_failed(run) };
         }
         let pause = shown.pause_of_worker();
-        let mut cell = Self::of_run(Failure::Damage, shown.condition, shown.changes, shown.judged);
+        let mut cell = Self::of_run(Failure::Damage, shown.deviation, shown.changes, shown.judged);
         cell.is_never_done = shown.is_never_done;
         (cell.least_mark, cell.covered) = (shown.mark, Some(shown.covered));
         if let Some(run) = &mut cell.failed {

@@ -4,16 +4,13 @@ use std::sync::Arc;
 
 use document::model::{At, Fault, Scenario};
 use document::remedies::Sort;
-use document::text::{exact_time, join_words, length};
 use document::{Document, FaultKey, Path, ValueChange};
 use kernel::Span;
 
 use super::goal::Subject;
 use super::{FailedRun, Failure, Fix, Origin, Shares};
-use crate::kit::catalogue::Role;
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
-use crate::kit::labels::faults;
-use crate::kit::labels::faults::noun;
+use crate::kit::deviation::Deviation;
 use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
@@ -142,20 +139,14 @@ impl Range {
             .about(&self.setup())
     }
 
-    /// Describes one value: "A's pause starts at 4 s".
-    pub(super) fn condition(&self, value: Span) -> String {
-        let value = exact_time(value);
-        if let Some(Added { fault, .. }) = &self.added {
-            // The holder can be another worker at this start, so the clause has the target's name.
-            return format!("{} at {value}", faults::clause(fault, Role::Other));
+    pub(super) fn deviation(&self, value: Span) -> Deviation {
+        match (&self.added, &self.fault) {
+            (Some(added), _) => Deviation::AddedAt(added.fault.clone(), value),
+            (None, Some(fault)) => {
+                Deviation::VariedStart { fault: Box::new(fault.clone()), start: value, length: self.length }
+            }
+            (None, None) => Deviation::Value(self.vary.path.clone(), value),
         }
-        let Some(fault) = &self.fault else { return format!("{} is {value}", self.vary.path) };
-        let start = match fault.at() {
-            At::Instant(_) => format!("at {value}"),
-            At::After(event) => format!("{value} after {}", event.after),
-        };
-        let lasting = self.length.map(|span| format!(" and lasts {}", length(span))).unwrap_or_default();
-        format!("{} starts {start}{lasting}", noun(fault))
     }
 
     /// Returns the value with which workers wait longest for a takeover.
@@ -176,21 +167,26 @@ impl Range {
     }
 }
 
-/// Describes the ranges that were examined: "the start of A's pause from 0 s to 40 s".
-pub(super) fn described(ranges: &[Range]) -> Vec<String> {
+/// Values that were examined.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Examined {
+    pub(crate) vary: Vary,
+    /// Fault whose start varies.
+    pub(crate) fault: Option<Fault>,
+    /// Its lengths, in ascending order.
+    pub(crate) lengths: Vec<Span>,
+}
+
+pub(super) fn examined(ranges: &[Range]) -> Vec<Examined> {
     let ranges: Vec<&Range> = ranges.iter().filter(|range| range.before.is_some()).collect();
-    let describe = |same: &[&Range]| {
+    let together = |same: &[&Range]| {
         let Range { vary, fault, .. } = same[0];
-        let what =
-            fault.as_ref().map_or_else(|| vary.path.clone(), |fault| format!("the start of {}", noun(fault)));
         let mut lengths: Vec<Span> =
             same.iter().filter_map(|range| range.length.or(Some(fault.as_ref()?.span()?.0))).collect();
         kernel::order::by_key(&mut lengths, |length| *length);
-        let lengths = join_words(&lengths.into_iter().map(length).collect::<Vec<_>>(), "or");
-        let lasting = if lengths.is_empty() { lengths } else { format!(" (lasting {lengths})") };
-        format!("{what}{lasting} from {} to {}", length(vary.from), length(vary.to))
+        Examined { vary: vary.clone(), fault: fault.clone(), lengths }
     };
-    ranges.chunk_by(|one, next| one.vary == next.vary).map(describe).collect()
+    ranges.chunk_by(|one, next| one.vary == next.vary).map(together).collect()
 }
 
 fn has(interval: &Interval, failure: Failure) -> bool {
@@ -273,7 +269,7 @@ fn failing_start(
         let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, failure)) else {
             continue;
         };
-        let (condition, changes) = (range.condition(harmful.middle()), range.changes(harmful.middle()));
+        let (deviation, changes) = (range.deviation(harmful.middle()), range.changes(harmful.middle()));
         let run = runner.ask(&|| {
             let run =
                 Sought::Damage.settle(&scenario_with(&remedied(&subject.document, &fix.changes)?, &changes)?);
@@ -283,7 +279,7 @@ fn failing_start(
             && failure.occurs_in(&judged)
             && (failure != Failure::Damage || violation == Some(Violation::Unsafe))
         {
-            return Ok(Some(FailedRun::example(failure, condition, changes, judged, Origin::Remains)));
+            return Ok(Some(FailedRun::example(failure, deviation, changes, judged, Origin::Remains)));
         }
     }
     Ok(None)

@@ -7,13 +7,15 @@ use scenario::{Availability, Data};
 
 use super::found::{Found, Sample};
 use super::{LockFault, LockRow, Token};
-use crate::kit::catalogue::RESTART;
+use crate::kit::catalogue::{RESTART, Role};
 use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
 use crate::kit::cover::Steps;
-use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults;
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
+use crate::kit::new_fault::NewFault;
 use crate::kit::outcome::Failure;
+use crate::kit::own_retry::OwnRetry;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::changed;
@@ -55,12 +57,11 @@ pub struct Cell {
 
 /// Returns the document of a run. It lasts until the end of the sample.
 pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
-    let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
     let is_stuck = sample.badness.availability == Availability::Stuck;
-    let lasting = lasting_until(&calm.scenario().ok()?, span(sample.end), is_stuck);
-    let mut document = changed(&sample.fault.alone_in(&calm, sample.at)?.0, &lasting)?;
+    let lasting = lasting_until(&row.document.scenario().ok()?, span(sample.end), is_stuck);
+    let mut document = changed(&sample.fault.alone_in(&row.document, sample.at)?.0, &lasting)?;
     document
-        .set("title", &format!("{}: {}", row.title(), faults::clause(&sample.fault, sample.role)))
+        .set("title", &format!("{}: {}", row.title(), Deviation::Added(sample.fault.clone(), sample.role)))
         .ok()?;
     Some(document)
 }
@@ -165,28 +166,32 @@ impl Cell {
         !self.is_unsafe() && self.data <= Data::NotModelled && !self.is_at_risk
     }
 
-    /// Returns a sentence about a fault after which a holder's own retry damages the data. No lock prevents
-    /// that, so the other results of the cell leave it out.
-    pub fn repeated_write(&self) -> Option<&str> {
-        self.found.repeated_write.as_deref()
+    /// Returns true if a holder's own retry damages the data. No lock prevents that, so the other results of the cell leave it out.
+    pub const fn has_own_retry(&self) -> bool {
+        self.own_retry().is_some()
+    }
+
+    pub(crate) const fn own_retry(&self) -> Option<&OwnRetry> {
+        self.found.own_retry.as_ref()
     }
 
     pub(crate) const fn harm(&self) -> Harm {
         self.found.worst.badness.harm
     }
 
-    /// Returns the fault of [`Cell::run`] as a clause. It has its size if that is not the column's.
-    pub(crate) fn fault_text(&self) -> String {
-        let Sample { fault, role, .. } = &self.found.worst;
-        let is_usual = self.tried.iter().any(|(_, size)| fault.size() == Some(*size));
-        faults::clause(fault, *role) + &if is_usual { String::new() } else { faults::size(fault) }
+    /// Returns the fault of [`Cell::run`], and the role of its target.
+    pub(crate) const fn shown_fault(&self) -> (&NewFault, Role) {
+        (&self.found.worst.fault, self.found.worst.role)
     }
 
-    /// If the lock breaks by another fault than the one that every row has in this column, returns that fault as a
-    /// clause: "the holder is cut off from all other hosts for 15 s".
-    pub fn other_fault(&self) -> Option<String> {
-        let Sample { fault, role, is_other_fault, .. } = &self.found.worst;
-        is_other_fault.then(|| faults::clause(fault, *role) + &faults::size(fault))
+    /// Returns true if that fault has the size of the column.
+    pub(crate) fn has_usual_size(&self) -> bool {
+        self.tried.iter().any(|(_, size)| self.found.worst.fault.size() == Some(*size))
+    }
+
+    /// Returns true if that fault is not the one that every row has in this column.
+    pub(crate) const fn has_other_fault(&self) -> bool {
+        self.found.worst.is_other_fault
     }
 
     /// Returns the time in which nobody works in [`Cell::run`], rounded as `idle`.
@@ -222,8 +227,8 @@ impl Cell {
         claims
     }
 
-    pub(crate) const fn covered(&self) -> Option<&Covered> {
-        self.found.covered.as_ref()
+    pub(crate) const fn covered(&self) -> &Covered {
+        &self.found.covered
     }
 
     /// Returns true if the work goes on after `idle` in every run.

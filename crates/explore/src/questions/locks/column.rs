@@ -8,7 +8,7 @@ use scenario::{Data, Trial};
 
 use super::{LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Lengths, Role};
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::new_fault::Form;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};

@@ -13,8 +13,8 @@ use super::search::{claimed_starts, idle_times};
 use super::{LockFault, LockRow, LockTable};
 use crate::kit::catalogue::Entry;
 use crate::kit::claim::Claim;
-use crate::kit::labels::coverage::Covered;
-use crate::kit::labels::faults;
+use crate::kit::covered::Covered;
+use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::kit::new_fault::Form;
 use crate::kit::runner::{Runner, Step};
@@ -43,8 +43,7 @@ pub(crate) struct Shown {
     pub(crate) is_at_risk: bool,
     /// True if a worker applies its own write twice in the run, or replaces its newer one.
     pub(crate) is_own_retry: bool,
-    /// The fault as a clause, without its size.
-    pub(crate) condition: String,
+    pub(crate) deviation: Deviation,
     /// Changes of the document that give the run.
     pub(crate) changes: Vec<ValueChange>,
     /// The fault with its start, unless it is one of the document's own.
@@ -180,10 +179,12 @@ impl OwnLock {
     /// Returns a run whose mark has only its damage, and a job that is never done.
     fn shown(&self, hit: &Hit, covered: Covered) -> Shown {
         let (Hit { fault, role, at, judged, .. }, survey) = (hit, &self.survey);
-        let mut condition = faults::clause(fault, *role);
-        if fault.form == Form::PauseBeforeSend && self.checks_lease && judged.assessment.is_unsafe {
-            condition += " between the check and the write";
-        }
+        let deviation =
+            if fault.form == Form::PauseBeforeSend && self.checks_lease && judged.assessment.is_unsafe {
+                Deviation::AddedAfterCheck(fault.clone(), *role)
+            } else {
+                Deviation::Added(fault.clone(), *role)
+            };
         let mark = if judged.assessment.is_unsafe {
             Mark::Damage
         } else if survey.gets_work_done {
@@ -201,7 +202,7 @@ impl OwnLock {
             data: judged.assessment.data,
             is_at_risk: false,
             is_own_retry: false,
-            condition,
+            deviation,
             changes: [self.rival.clone(), self.survey.changes(&self.document, fault, *at)].concat(),
             added: Some(hit.clone()),
             without_fault: survey.judged.assessment.is_unsafe.then(without_faults),

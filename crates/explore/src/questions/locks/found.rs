@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use crate::kit::catalogue::Role;
 use crate::kit::cover::Steps;
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::new_fault::{Form, NewFault};
+use crate::kit::own_retry::OwnRetry;
 use crate::kit::sweep::Hit;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::violation::Harm;
@@ -57,8 +58,6 @@ pub(super) struct Sample {
     pub(super) role: Role,
     /// Start of the fault.
     pub(super) at: Span,
-    /// True if a worker without an answer sends its write again. Only a state that an earlier release has saved can lack that.
-    pub(super) repeats_writes: bool,
     /// True if the fault is not the one that every row has in this column.
     pub(super) is_other_fault: bool,
     /// Step at which the run has settled, or at which work that outlasts the scenario ends.
@@ -79,10 +78,8 @@ pub(super) struct Found {
     /// First and last start of the fault.
     pub(super) starts: Steps,
     pub(super) runs: u64,
-    /// Sentence about a fault after which a holder's own retry does damage.
-    pub(super) repeated_write: Option<String>,
-    /// `None` in a state that an earlier release has saved.
-    pub(super) covered: Option<Covered>,
+    pub(super) own_retry: Option<OwnRetry>,
+    pub(super) covered: Covered,
 }
 
 impl Found {
@@ -94,8 +91,8 @@ impl Found {
             idlest: if is_idler { later.idlest } else { self.idlest },
             availability: self.availability.max(later.availability),
             runs: self.runs + later.runs,
-            repeated_write: self.repeated_write.or(later.repeated_write),
-            covered: Covered::together(self.covered.iter().chain(&later.covered)),
+            own_retry: self.own_retry.or(later.own_retry),
+            covered: Covered::together([&self.covered, &later.covered]).unwrap_or_default(),
             ..self
         }
     }
@@ -111,8 +108,8 @@ impl Found {
             "first_start": self.starts.0,
             "last_start": self.starts.1,
             "runs": self.runs,
-            "repeated_write": self.repeated_write,
-            "coverage": self.covered.as_ref().map(Covered::json),
+            "own_retry": self.own_retry.as_ref().map(|retry| json!([save_fault(&retry.fault), retry.has_duplicates])),
+            "coverage": self.covered.save(),
         })
     }
 
@@ -122,29 +119,24 @@ impl Found {
             idlest: Sample::restore(&saved["idlest"])?,
             availability: item(&Availability::ALL, &saved["availability"])?,
             needs_no_fault: saved["needs_no_fault"].as_bool()?,
-            gets_work_done: saved["gets_work_done"] != false,
+            gets_work_done: saved["gets_work_done"].as_bool()?,
             starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
             runs: number(&saved["runs"])?,
-            repeated_write: saved["repeated_write"].as_str().map(str::to_owned),
-            covered: Covered::from_json(&saved["coverage"]),
+            own_retry: restore_fault(&saved["own_retry"][0])
+                .map(|fault| OwnRetry { fault, has_duplicates: saved["own_retry"][1] == true }),
+            covered: Covered::restore(&saved["coverage"])?,
         })
     }
 }
 
 impl Sample {
     fn save(&self) -> Value {
-        let Self { fault, role, at, repeats_writes, is_other_fault, end, badness } = self;
-        let size = fault.size().unwrap_or_default();
+        let Self { fault, role, at, is_other_fault, end, badness } = self;
         json!({
-            "form": index(&forms(size), &fault.form),
-            "on": fault.on,
-            "other_side": fault.other_side,
-            "size_us": size.as_micros(),
-            "length_us": fault.length.map(Span::as_micros),
+            "fault": save_fault(fault),
             "role": index(&Role::ALL, role),
             "at": steps(*at),
             "offset_us": at.as_micros() % STEP_MICROS,
-            "repeats_writes": repeats_writes,
             "is_other_fault": is_other_fault,
             "end": end,
             "harm": index(&Harm::ALL, &badness.harm),
@@ -158,19 +150,10 @@ impl Sample {
 
     fn restore(saved: &Value) -> Option<Self> {
         let time = |key: &str| number(&saved[key]).map(Span::from_micros);
-        let names = |key: &str| -> Option<Vec<String>> {
-            saved[key].as_array()?.iter().map(|name| name.as_str().map(str::to_owned)).collect()
-        };
         Some(Self {
-            fault: NewFault {
-                form: item(&forms(time("size_us")?), &saved["form"])?,
-                on: names("on")?,
-                other_side: names("other_side").unwrap_or_default(),
-                length: time("length_us"),
-            },
+            fault: restore_fault(&saved["fault"])?,
             role: item(&Role::ALL, &saved["role"])?,
-            at: span(number(&saved["at"])?) + time("offset_us").unwrap_or_default(),
-            repeats_writes: saved["repeats_writes"].as_bool()?,
+            at: span(number(&saved["at"])?) + time("offset_us")?,
             is_other_fault: saved["is_other_fault"].as_bool()?,
             end: number(&saved["end"])?,
             badness: Badness {
@@ -182,6 +165,30 @@ impl Sample {
             },
         })
     }
+}
+
+fn save_fault(fault: &NewFault) -> Value {
+    let size = fault.size().unwrap_or_default();
+    json!({
+        "form": index(&forms(size), &fault.form),
+        "on": fault.on,
+        "other_side": fault.other_side,
+        "size_us": size.as_micros(),
+        "length_us": fault.length.map(Span::as_micros),
+    })
+}
+
+fn restore_fault(saved: &Value) -> Option<NewFault> {
+    let time = |key: &str| number(&saved[key]).map(Span::from_micros);
+    let names = |key: &str| -> Option<Vec<String>> {
+        saved[key].as_array()?.iter().map(|name| name.as_str().map(str::to_owned)).collect()
+    };
+    Some(NewFault {
+        form: item(&forms(time("size_us")?), &saved["form"])?,
+        on: names("on")?,
+        other_side: names("other_side")?,
+        length: time("length_us"),
+    })
 }
 
 /// Returns the forms that a table has, for a fault of this size.

@@ -4,6 +4,7 @@ use scenario::Data;
 
 use super::{Cell, LockFault, LockRow, LockTable, Token};
 use crate::kit::mark::Mark;
+use crate::kit::own_retry::OwnRetry;
 use crate::kit::protection::{Protection, best_against};
 use crate::kit::violation::Harm;
 
@@ -56,9 +57,9 @@ impl<'a> LockReport<'a> {
         self.rows().filter(|(row, _)| row.is_own()).chain(self.rows().filter(|(row, _)| !row.is_own()))
     }
 
-    /// Returns a sentence about the damage that a holder's own retry does with any lock.
-    pub(crate) fn own_retry(self) -> Option<&'a str> {
-        self.shown_rows().flat_map(|(_, cells)| cells).flatten().find_map(Cell::repeated_write)
+    /// Returns the damage that a holder's own retry does with any lock.
+    pub(crate) fn own_retry(self) -> Option<&'a OwnRetry> {
+        self.shown_rows().flat_map(|(_, cells)| cells).flatten().find_map(Cell::own_retry)
     }
 
     /// Returns the row that the advice is about, and its cells. That is the user's own row if it has a store.

@@ -27,6 +27,15 @@ pub(crate) enum Token {
     Missing,
 }
 
+/// Reason for which a lock cannot run with the setup of its table.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Obstacle {
+    /// The first problem of the row's document.
+    Invalid(Problem),
+    /// Only the worker beside the leader can hold the lock.
+    OnlyLeaderHolds,
+}
+
 /// A lock with the job and the stores of its table.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
@@ -35,8 +44,8 @@ pub struct LockRow {
     pub lock: String,
     /// The scenario without faults. The claims of the row's cells are about it.
     pub document: Document,
-    /// Reason for which the lock cannot run with this setup. The cells have no results then.
-    pub problem: Option<String>,
+    /// With an obstacle, the cells have no results.
+    pub problem: Option<Obstacle>,
     pub(crate) token: Token,
     /// A scenario with the lock and the client as the preset or the user states them.
     pub(crate) preset: Scenario,
@@ -98,7 +107,7 @@ impl LockRow {
         let mut row = Self::new(lock, preset, document, setup);
         row.check(true)?;
         if preset.lock.is_leadership() && row.problem.is_none() {
-            row.problem = Some("only the worker beside the leader can hold it".to_owned());
+            row.problem = Some(Obstacle::OnlyLeaderHolds);
         }
         if row.token != Token::Missing {
             row.document.set(&Path::worker("B", WorkerKey::ON_REJECTED_WRITE), "restart")?;
@@ -124,12 +133,7 @@ impl LockRow {
     /// Finds out if the row can run, and gives it its title. With `adds_counter`, a lock without a token gets one if it can.
     pub(super) fn check(&mut self, adds_counter: bool) -> Result<(), Problem> {
         match self.document.scenario() {
-            Err(problems) => {
-                let reason = |first: Problem| {
-                    [Some(first.message), first.hint].into_iter().flatten().collect::<Vec<_>>().join("; ")
-                };
-                self.problem = problems.0.into_iter().next().map(reason);
-            }
+            Err(problems) => self.problem = problems.0.into_iter().next().map(Obstacle::Invalid),
             Ok(scenario) if scenario.store.iter().any(requires_tokens) && has_no_token(&scenario) => {
                 self.token = Token::Missing;
                 if adds_counter

@@ -11,7 +11,7 @@ use super::found::{Badness, Found, Sample, rounded_up};
 use super::{Cell, LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::cover::Steps;
-use crate::kit::labels::faults;
+use crate::kit::own_retry::OwnRetry;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::shown_run::{WaitAfterWork, wait_after_work};
@@ -116,7 +116,6 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         fault: hit.fault.clone(),
         role: hit.role,
         at: hit.at,
-        repeats_writes: true,
         is_other_fault: false,
         end: steps(hit.judged.end.since(SimTime::ZERO)),
         badness: Badness::of(hit, &survey.scenario),
@@ -133,8 +132,8 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         gets_work_done: survey.gets_work_done,
         starts,
         runs: idle.runs() + column.covered.runs,
-        repeated_write: repeat.map(|hit| faults::repeated_write(&hit.fault, &hit.judged.verdict)),
-        covered: Some(column.covered.clone()),
+        own_retry: repeat.as_ref().map(OwnRetry::of),
+        covered: column.covered.clone(),
     };
     if worst.harm < Harm::Unjudged {
         found.worst.badness.data = column.data(&survey);

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::mark::Mark;
 use crate::kit::runner::{Runner, Task, Work};
 use crate::kit::search::Search as _;
@@ -115,15 +115,13 @@ impl OtherFaultSearch {
                     "mark": Mark::ALL.iter().position(|one| one == mark),
                     "column": system::columns(&self.scenario).iter().position(|one| one == column),
                     "repeats_write": repeats_write,
-                    "coverage": covered.json(),
-                "reached_elsewhere": covered.is_reached_elsewhere,
+                    "coverage": covered.save(),
                 })
             });
         json!([self.safety.as_ref().map(Safety::save), singles])
     }
 
     /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
-    /// Of a state from an earlier release, it takes only the result for pauses and partitions.
     #[must_use]
     pub fn resuming(self, saved: &Value) -> Self {
         let singles = || {
@@ -132,10 +130,7 @@ impl OtherFaultSearch {
             Some(Summary {
                 worst: (*Mark::ALL.get(index("mark")?)?, column),
                 repeats_write: saved[1]["repeats_write"].as_bool()?,
-                covered: Covered {
-                    is_reached_elsewhere: saved[1]["reached_elsewhere"].as_bool()?,
-                    ..Covered::from_json(&saved[1]["coverage"])?
-                },
+                covered: Covered::restore(&saved[1]["coverage"])?,
             })
         };
         Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }

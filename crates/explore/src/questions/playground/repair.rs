@@ -34,8 +34,6 @@ pub struct Attempt {
     pub document: Document,
     /// Id of the fault in that run.
     pub fault: Option<String>,
-    /// That fault in terms of the listing.
-    pub(crate) instruction: Option<String>,
     /// The longest pause that was tried.
     pub(crate) longest_pause: Span,
     /// The search for a second charge, if the attempt has passed the other checks.
@@ -78,7 +76,6 @@ impl RepairSearch {
             outcome: AttemptOutcome::Unknown,
             document: calm.clone(),
             fault: None,
-            instruction: None,
             longest_pause: Span::ZERO,
             search: None,
             other_violations: 0,
@@ -144,7 +141,6 @@ impl RepairSearch {
         let is_judged = answer.result.judged > 0 && answer.covered.is_complete;
         if let Some(found) = &answer.result.found {
             attempt.outcome = AttemptOutcome::ChargedTwice;
-            attempt.instruction.clone_from(&answer.instruction);
             (attempt.document, attempt.fault) = (found.document.clone(), found.faults.first().cloned());
         } else if is_judged {
             attempt.outcome = AttemptOutcome::Repaired;

@@ -7,11 +7,11 @@ use scenario::link::Link;
 use scenario::{Availability, Data, Tone};
 use serde_json::{Value, json};
 
-use crate::kit::labels::coverage::Covered;
 use crate::kit::mark::Mark;
 use crate::kit::violation::Harm;
 use crate::questions::locks::Cell;
 use crate::wording::claims;
+use crate::wording::faults::{clause, size};
 use crate::wording::marks::{CellText, unknown};
 
 impl Cell {
@@ -79,7 +79,20 @@ impl Cell {
 
     /// Returns the cell in the words that all tables share.
     pub fn cell_text(&self) -> CellText {
-        CellText::new(self.mark(), self.text(), self.covered())
+        CellText::new(self.mark(), self.text(), Some(self.covered()))
+    }
+
+    /// If the lock breaks by another fault than the one that every row has in this column, returns that fault as a
+    /// clause: "the holder is cut off from all other hosts for 15 s".
+    pub fn other_fault(&self) -> Option<String> {
+        let (fault, role) = self.shown_fault();
+        self.has_other_fault().then(|| clause(fault, role) + &size(fault))
+    }
+
+    /// Returns the fault of [`Cell::run`] as a clause. It has its size if that is not the column's.
+    fn fault_text(&self) -> String {
+        let (fault, role) = self.shown_fault();
+        clause(fault, role) + &if self.has_usual_size() { String::new() } else { size(fault) }
     }
 
     fn result_sentence(&self) -> String {
@@ -87,7 +100,7 @@ impl Cell {
         let when =
             if self.needs_no_fault { ", even without a fault".to_owned() } else { format!(" if {form}") };
         let text = match (mark, self.harm()) {
-            (Mark::Unknown, _) => return unknown(self.covered()),
+            (Mark::Unknown, _) => return unknown(Some(self.covered())),
             (_, Harm::Effects) => format!("damage{when}"),
             (_, Harm::StaleWrite) => {
                 format!("damage: a stale write changes the data{when}; no effect is applied twice")
@@ -149,7 +162,7 @@ impl Cell {
             "idle_link": self.idle_run.as_ref().map(link),
             "waits_for_server": self.waits_for_server,
             "other_fault": self.other_fault(),
-            "coverage": self.covered().map(Covered::json),
+            "coverage": self.covered().json(),
             "claims": claims::json(&self.claims()),
         })
     }

@@ -6,10 +6,10 @@ use document::product::Evidence;
 use document::text::{capitalised, join_words};
 
 use crate::kit::catalogue::KINDS;
-use crate::kit::labels::faults::not_tried;
 use crate::kit::mark::Mark;
-use crate::questions::fixes::labels::joined;
 use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
+use crate::wording::faults::not_tried;
+use crate::wording::fixes::joined;
 
 impl LockReport<'_> {
     /// Returns what holds for all locks, how they differ, what was not tried, and advice.
@@ -83,7 +83,7 @@ impl LockReport<'_> {
         let condition = self.table.rows.iter().find(|row| row.is_own()).and_then(LockRow::condition);
         // Damage that a check at the store has to prevent comes first.
         let advice = match retry.filter(|_| common.is_empty() || self.loses_only_grants()) {
-            Some(retry) => format!("{} {retry}", self.advice(&standing)),
+            Some(retry) => format!("{} {}", self.advice(&standing), retry.sentence()),
             None => self.advice(&standing),
         };
         let sentences = [Some(first + "."), second, untried, condition, self.differences(), Some(advice)];

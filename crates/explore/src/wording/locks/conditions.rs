@@ -1,8 +1,8 @@
 //! The conditions of a table's safe cells, for a view that folds the other notes.
 
 use super::setup::REPEATS;
-use crate::kit::labels::faults::not_outlasted;
 use crate::questions::locks::{LockReport, LockRow};
+use crate::wording::faults::not_outlasted;
 
 impl LockReport<'_> {
     /// Returns sentences about what the runs leave out. [`LockReport::differences`] has what they add to the user's job.

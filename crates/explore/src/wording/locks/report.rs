@@ -5,8 +5,9 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use super::cell::link;
-use crate::kit::labels::coverage::Covered;
+use crate::kit::covered::Covered;
 use crate::kit::mark::Mark;
+use crate::kit::own_retry::OwnRetry;
 use crate::questions::locks::{Cell, LockFault, LockReport, LockRow, LockTable};
 use crate::wording::marks::CellText;
 
@@ -21,7 +22,7 @@ impl LockReport<'_> {
     /// Returns a line for each cell with [another fault](Cell::other_fault), for each column, for each row that has needs or
     /// settings, and for each row with cells that fails without any fault. The last line says what the cells have covered.
     pub fn notes(self) -> Vec<String> {
-        let covered = Covered::together(self.cells.iter().flatten().filter_map(Cell::covered));
+        let covered = Covered::together(self.cells.iter().flatten().map(Cell::covered));
         let covered = Vec::from_iter(covered.map(|covered| covered.text()));
         [self.other_fault_notes(), self.setup_notes(), self.faultless_notes(), covered].concat()
     }
@@ -97,7 +98,7 @@ impl LockReport<'_> {
         let setup = &self.table.setup;
         json!({
             "conclusion": self.conclusion(),
-            "own_retry": self.own_retry(),
+            "own_retry": self.own_retry().map(OwnRetry::sentence),
             "setup": {
                 "lease_us": setup.lease.as_micros(),
                 "job_us": setup.job.as_micros(),

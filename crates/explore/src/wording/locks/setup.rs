@@ -1,10 +1,11 @@
 //! The setup of a table and of its rows.
 
+use document::Problem;
 use document::model::{Lock, Wait};
 use document::text::{join_words, rounded_length};
 use kernel::Span;
 
-use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Token};
+use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Obstacle, Token};
 
 pub(super) const REPEATS: &str = "The cells leave out a holder's own retry: no lock prevents it.";
 
@@ -71,7 +72,11 @@ impl LockRow {
     /// Returns sentences about what the lock lacks for the stores or the lease of the table, and what it would need.
     pub fn needs(&self) -> Option<String> {
         Some(match (&self.problem, self.token) {
-            (Some(problem), _) => format!("Cannot run with this setup: {problem}."),
+            (Some(Obstacle::Invalid(Problem { message, hint, .. })), _) => {
+ let hint = hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+ format!("Cannot run with this setup: {message}{hint}.")
+ }
+ (Some(Obstacle::OnlyLeaderHolds), _) => "Cannot run with this setup: only the worker beside the leader can hold it.".to_owned(),
             (None, Token::Sufficient) => return None,
             (None, Token::Counter) => "Uses a counter as its token (INCR with each grant).".to_owned(),
             (None, Token::Missing) => {

@@ -14,14 +14,12 @@ use super::cells::{Cells, Searched};
 use super::cost::cost;
 use super::exposure::Exposure;
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
-use super::labels::left_out;
 use super::order::Order;
 use super::price::{Price, loses_host};
 use super::rows::Rows;
-use super::variations::{Range, described, harm};
-use super::{Cost, Failure, Fix, FixColumn, Fixes, choice, system};
+use super::variations::{Range, examined, harm};
+use super::{Cost, Failure, Fix, FixColumn, Fixes, Remark, choice, system};
 use crate::kit::catalogue::KINDS;
-use crate::kit::labels::assumed;
 use crate::kit::mark::Mark;
 use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
@@ -51,8 +49,7 @@ pub struct FixSearch {
     cells: Vec<Cells>,
     /// Steps for the table and for other sweeps. They do not reduce those that are left for remedies.
     table_steps: u64,
-    /// Results of the finished rounds, without the fixes.
-    found: Fixes,
+    found: Found,
     budget: u64,
     /// True if the caller has set the budget, so that it includes the prices.
     is_budget_strict: bool,
@@ -60,6 +57,15 @@ pub struct FixSearch {
     repairs_every_cell: bool,
     /// See [`FixSearch::extended`].
     extensions: u32,
+}
+
+/// Fields of [`Fixes`] that the finished rounds have filled.
+#[derive(Clone, Debug, Default)]
+struct Found {
+    runs: u64,
+    steps: u64,
+    is_cut_short: bool,
+    remark: Option<Remark>,
 }
 
 #[derive(Clone, Copy, PartialEq, PartialOrd, Debug)]
@@ -309,13 +315,12 @@ impl FixSearch {
             fixes: listed.iter().filter_map(|index| tried[*index].fix.clone()).collect(),
             at_duration: subject.at_duration.and_then(Failure::of),
             cost: subject.cost,
-            duration: subject.scenario.duration.0,
             before: subject.written.map_or(0.0, |written| harm(shares, &written)),
             written: subject.written,
             failures: goals.iter().map(|goal| goal.run.clone()).collect(),
-            varied: described(&subject.ranges),
+            varied: examined(&subject.ranges),
             shares,
-            tried: tried.into_iter().filter(is_single).filter_map(|one| one.phrase).collect(),
+            tried: tried.into_iter().filter(is_single).filter_map(|one| one.remedies).collect(),
             unrepaired,
             unchecked: subject
                 .scenario
@@ -325,10 +330,13 @@ impl FixSearch {
                 .map(|store| store.name.clone()),
             is_over: self.round == Round::Over,
             evidence: Evidence::with_faults(&subject.scenario, &KINDS),
-            assumed: assumed::sentences(&subject.scenario),
+            scenario: subject.scenario.clone(),
             is_open_ended: subject.is_open_ended()
                 || (goals.is_empty() && subject.scenario.warning_of_import().is_some()),
-            ..found
+            runs: found.runs,
+            steps: found.steps,
+            is_cut_short: found.is_cut_short,
+            remark: found.remark,
         }
     }
 
@@ -351,7 +359,8 @@ impl FixSearch {
             match output {
                 Some(Output::Written(written)) => {
                     let Written { at_duration, settled, calm, cost, flaw } = *written;
-                    (subject.at_duration, subject.written, self.found.flaw) = (at_duration, settled, flaw);
+                    (subject.at_duration, subject.written) = (at_duration, settled);
+                    self.found.remark = flaw.map(Remark::Flaw);
                     subject.without_faults = calm.map(|(run, _)| run);
                     subject.served = calm.map_or(0, |(_, served)| served);
                     subject.cost = cost.unwrap_or_default();
@@ -360,7 +369,7 @@ impl FixSearch {
                 Some(Output::Goal(goal)) => self.goals.extend(goal),
                 Some(Output::Tried(mut tried)) => {
                     if runner.is_cut_short {
-                        tried.phrase = None;
+                        tried.remedies = None;
                     }
                     self.tried.push(*tried);
                 }
@@ -406,7 +415,7 @@ impl FixSearch {
             self.found.is_cut_short |=
                 row.len() < columns.len() || row.iter().any(|(_, shown)| shown.mark == Mark::Unknown);
         }
-        self.found.flaw = left_out(subject, &written, &row);
+        self.found.remark = Some(Remark::harmless(subject, &row));
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
             (subject.ranges, subject.has_added_fault, subject.exposure) = (vec![range], true, None);
         } else if subject.is_by_design {

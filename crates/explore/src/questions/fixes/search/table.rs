@@ -229,7 +229,7 @@ impl FixSearch {
                 Some(fix) if fix.still_breaks.contains(&pause) => {}
                 Some(fix) if fix.only_corrects() || fix.is_own_fence() => fix.still_breaks.push(pause),
                 // It has helped in its run, so it is not among those that were tried without success.
-                _ => (one.fix, one.phrase) = (None, None),
+                _ => (one.fix, one.remedies) = (None, None),
             }
         }
     }

@@ -9,7 +9,7 @@ use scenario::facts::{Block, SentWrite};
 use scenario::listing::{Position, Program, programs};
 
 /// Returns a sentence for each fault of a document's run, with the line of the program at which it hits; `None` without faults.
-pub fn instruction(document: &Document, run: &Run) -> Option<String> {
+pub fn fault_instructions(document: &Document, run: &Run) -> Option<String> {
     let programs = programs(document, &run.scenario);
     let sentences: Vec<String> =
         run.facts.blocks.iter().map(|block| sentence(&programs, run, block)).collect();

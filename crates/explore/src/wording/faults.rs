@@ -4,38 +4,42 @@ use document::fault_text::FaultDetails;
 use document::model::{Fault, FaultKind, Scenario};
 use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
-use scenario::Verdict;
 
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
+use crate::kit::own_retry::OwnRetry;
 
 const VERSIONED: &str =
     "This assumes a retry after `store_timeout`. No lock or fence prevents it; a version check does.";
 const IDEMPOTENT: &str = "This assumes a retry after `store_timeout`. No lock prevents it; a key that is committed with the write does.";
 
 /// Returns what a holder's own retry does in a run, as a predicate.
-pub(crate) const fn retry_effect(run: &Verdict) -> &'static str {
-    if run.duplicates > 0 { "applies a write twice" } else { "lets a late write replace its newer value" }
+pub(super) const fn retry_effect(has_duplicates: bool) -> &'static str {
+    if has_duplicates { "applies a write twice" } else { "lets a late write replace its newer value" }
 }
 
 /// Returns the sentence about what prevents the damage of a holder's own retry in a run.
-pub(crate) const fn retry_advice(run: &Verdict) -> &'static str {
-    if run.duplicates > 0 { IDEMPOTENT } else { VERSIONED }
+pub(super) const fn retry_advice(has_duplicates: bool) -> &'static str {
+    if has_duplicates { IDEMPOTENT } else { VERSIONED }
 }
 
-/// Returns a sentence about a fault after which a holder's own retry does damage.
-pub(crate) fn repeated_write(fault: &NewFault, run: &Verdict) -> String {
-    let (clause, size) = (clause(fault, Role::Other), size(fault));
-    format!("The holder's own retry {}, for example if {clause}{size}.", retry_effect(run))
+impl OwnRetry {
+    pub(super) fn sentence(&self) -> String {
+        let (clause, size) = (clause(&self.fault, Role::Other), size(&self.fault));
+        format!(
+            "The holder's own retry {}, for example if {clause}{size}.",
+            retry_effect(self.has_duplicates)
+        )
+    }
 }
 
 /// Returns the name of a fault: "A's pause".
-pub(crate) fn noun(fault: &Fault) -> String {
+pub(super) fn noun(fault: &Fault) -> String {
     FaultDetails::of(fault).fill(fault.kind().text().noun)
 }
 
 /// Returns a fault as a clause, without its size: "the holder is paused".
-pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
+pub(super) fn clause(fault: &NewFault, role: Role) -> String {
     let Some(name) = fault.on.first() else { return "there is no lock service to fail".to_owned() };
     let name = if role == Role::Holder { "the holder" } else { name };
     let its = possessive(name);
@@ -71,7 +75,7 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
 }
 
 /// Returns the words for the size of a fault, with their leading space: " for 25 s".
-pub(crate) fn size(fault: &NewFault) -> String {
+pub(super) fn size(fault: &NewFault) -> String {
     let word = if matches!(fault.form, Form::Jump(_) | Form::Delay(..) | Form::LateMessage(..)) {
         "by"
     } else {
@@ -82,14 +86,14 @@ pub(crate) fn size(fault: &NewFault) -> String {
 
 /// Returns the limits of a safe result of a search with these kinds of fault: what it has not tried, and what the model
 /// leaves out.
-pub(crate) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String> {
+pub(super) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String> {
     let sentences = [not_tried(scenario), Evidence::with_faults(scenario, tried).condition()];
     let sentences: Vec<String> = sentences.into_iter().flatten().collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Returns sentences about the damage that no fault of a search can show in this scenario.
-pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
+pub(super) fn not_tried(scenario: &Scenario) -> Option<String> {
     not_outlasted(scenario)
         .into_iter()
         .chain(not_repeated(scenario))
@@ -97,7 +101,7 @@ pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
 }
 
 /// Returns a sentence about the workers that never repeat a write.
-pub(crate) fn not_repeated(scenario: &Scenario) -> Option<String> {
+pub(super) fn not_repeated(scenario: &Scenario) -> Option<String> {
     let workers = scenario.worker.iter().filter(|worker| !worker.repeats_writes());
     let names: Vec<String> = workers.map(|worker| worker.name.clone()).collect();
     let clause = match names.as_slice() {
@@ -110,7 +114,7 @@ pub(crate) fn not_repeated(scenario: &Scenario) -> Option<String> {
 }
 
 /// Returns a sentence about the durations of a scenario that no fault outlasts.
-pub(crate) fn not_outlasted(scenario: &Scenario) -> Option<String> {
+pub(super) fn not_outlasted(scenario: &Scenario) -> Option<String> {
     let text = |Stated { of, length }: Stated<'_>| {
         let what = match of {
             Lifetime::Fence(store) => format!("the fence of {store}"),

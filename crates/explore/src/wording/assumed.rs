@@ -5,14 +5,25 @@ use document::model::{Assumption, Client, Fault, FaultKind, Scenario};
 use document::text::{join_words, rounded_length};
 
 use super::faults::noun;
+use crate::questions::fixes::Fixes;
 
 fn assumed_lengths(scenario: &Scenario) -> impl Iterator<Item = (&Fault, &Assumption)> {
     let faults = scenario.fault.iter().filter(|fault| fault.enabled());
     faults.filter_map(|fault| Some((fault, scenario.assumed_length(fault.id())?)))
 }
 
-/// Says on which assumptions the remedies rest.
-pub(crate) fn sentences(scenario: &Scenario) -> Vec<String> {
+impl Fixes {
+    /// Says on which assumptions of an import the remedies rest.
+    pub fn assumed(&self) -> Vec<String> {
+        sentences(&self.scenario)
+    }
+
+    pub(super) fn has_assumptions(&self) -> bool {
+        !self.assumed().is_empty()
+    }
+}
+
+fn sentences(scenario: &Scenario) -> Vec<String> {
     let mut sentences = Vec::from_iter(scenario.warning_of_import());
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
         if let Some(logged) = scenario.assumed_fault(fault.id()).and_then(|assumed| assumed.logged.as_ref()) {
