@@ -64,7 +64,7 @@ fn text(
     if let Some(found) = &answer.result.found {
         out.push("\n");
         if let Some(instruction) = answer.instruction() {
-            out.push(&(paragraph(instruction) + "\n"));
+            out.push(&(paragraph(&instruction) + "\n"));
         }
         describe(&mut out, scenario, found)?;
     }

@@ -105,7 +105,7 @@ fn text(sheet: &Tolerances) -> String {
     if let Some(requests) = sheet.requests {
         text += &paragraph(&format!("\nRequests: {}.", requests.text()));
     }
-    text += &paragraph(&format!("\n{}\n{}", sheet.evidence.text(), sheet.notes.join("\n")));
+    text += &paragraph(&format!("\n{}\n{}", sheet.evidence.text(), sheet.notes().join("\n")));
     text + &paragraph(
         "A proven value holds for all phases and random waits. A sampled one is the worst that was found.\n\
          `--run NAME` prints the scenario that shows a value, for `fencepost run -`.",

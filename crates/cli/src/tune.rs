@@ -86,8 +86,9 @@ fn title(nth: usize, sheets: usize) -> String {
 /// Returns the notes of the sheets. One that not all of them have follows the titles of its columns.
 fn notes(sheets: &[&Tolerances]) -> String {
     let mut lines: Vec<String> = Vec::new();
-    for note in sheets.iter().flat_map(|sheet| &sheet.notes) {
-        let columns = (0..sheets.len()).filter(|nth| sheets[*nth].notes.contains(note));
+    let notes: Vec<Vec<String>> = sheets.iter().map(|sheet| sheet.notes()).collect();
+    for note in notes.iter().flatten() {
+        let columns = (0..sheets.len()).filter(|nth| notes[*nth].contains(note));
         let columns: Vec<String> = columns.map(|nth| title(nth, sheets.len())).collect();
         let line = match columns.len() == sheets.len() {
             true => paragraph(note),

@@ -59,7 +59,7 @@ impl NewFault {
         for lane in lanes {
             match DropLane::new(&base.document, run, fault, lane.process()) {
                 Ok(lane) => sized.push(lane),
-                Err(why) => refusal = why,
+                Err(why) => refusal = why.to_string(),
             }
         }
         if sized.is_empty() {

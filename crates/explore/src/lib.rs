@@ -39,7 +39,7 @@ pub use kit::vary::Vary;
 pub use questions::bands::{BandSearch, starts_after_checks};
 pub use questions::common_faults::{
     CommonFault, Continued, DropLane, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement,
-    SkewOffer, add_common_fault, fault_offer, idle_skew, pause_at_line,
+    Refusal, add_common_fault, fault_offer, idle_skew, pause_at_line,
 };
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
@@ -50,7 +50,7 @@ pub use questions::fixes::{
     Purpose, Shares,
 };
 pub use questions::incidents::{
-    Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
+    Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents, UnknownStarts,
 };
 pub use questions::locks::{
     Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable, Obstacle,
@@ -63,7 +63,6 @@ pub use questions::playground::{
     AttackRows, Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
     UnneededCardSearch,
 };
-pub use questions::promise::check_expectations;
 pub use questions::safety::{Safety, SafetySearch};
 pub use questions::safety_example::SafetyExample;
 pub use questions::tolerances::{
@@ -71,10 +70,12 @@ pub use questions::tolerances::{
     presets,
 };
 pub use questions::tune::{
-    Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,
+    Conflict, Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning,
+    settings_for,
 };
 pub use wording::bands::describe_band;
 pub use wording::conclusion::{brief_outlook, conclude, examined, final_headline, with_safety};
+pub use wording::expectations::check_expectations;
 pub use wording::instruction::fault_instructions;
 pub use wording::marks::CellText;
 pub use wording::remedy_lines::RemedyLines;

@@ -1,8 +1,10 @@
-//! The factors and assumptions of a frequency, in words.
+//! A frequency with its factors and assumptions, in words.
 
-use document::text::{count, join_words, length};
+use std::fmt;
 
-use crate::questions::incidents::{Exposure, HarmfulTime, frequency};
+use document::text::{capitalised, count, join_words, length};
+
+use crate::questions::incidents::{Certainty, Exposure, HarmfulTime, Incidents, UnknownStarts};
 
 impl HarmfulTime {
     /// Returns sentences that say how the [frequency](HarmfulTime::incidents) was calculated.
@@ -25,7 +27,12 @@ impl HarmfulTime {
                 "No start was found after which two workers work at once.".to_owned()
             });
         }
-        if let Some(why) = &self.unknown {
+        if let Some(why) = self.unknown {
+            let why = match why {
+                UnknownStarts::Unsettled(why) => &scenario::unsettled_reason(why),
+                UnknownStarts::Unexamined => "the search ended before it had examined them",
+                UnknownStarts::Invalid => "the document does not allow them",
+            };
             notes.push(format!("The outcome of some starts is unknown: {why}."));
         }
         if !self.covers(lengths) {
@@ -73,6 +80,47 @@ impl HarmfulTime {
         ));
         notes
     }
+}
+
+impl fmt::Display for Incidents {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let bound = match (self.certainty, self.per_year > 0.0) {
+            (Certainty::HarmfulAnyway, _) => {
+                return f.write_str("The scenario violates safety even without this fault.");
+            }
+            (Certainty::Exact, false) => return f.write_str("Never."),
+            (Certainty::Estimated, false) => return f.write_str("No simulated length violates safety."),
+            (Certainty::Incomplete, false) => return f.write_str("Unknown."),
+            (Certainty::NotModelled, false) => return f.write_str("Unknown: the scenario has no store."),
+            (Certainty::Exact | Certainty::Estimated, true) => "",
+            (Certainty::Incomplete | Certainty::NotModelled, true) => "at least ",
+        };
+        f.write_str(&capitalised(&format!("{bound}{} per worker", frequency(self.per_year))))?;
+        if self.workers > 1 {
+            write!(f, ", {} for all {}", frequency(self.per_year_in_all()), count(self.workers))?;
+        }
+        f.write_str(".")
+    }
+}
+
+/// Describes a frequency: "once in 390 years", "5 times a day".
+fn frequency(per_year: f64) -> String {
+    const DAYS: f64 = 365.25;
+    let rounded = |number: f64| count(two_digits(number));
+    match per_year {
+        ..0.67 => format!("once in {} years", rounded(1.0 / per_year)),
+        ..1.5 => "once a year".to_owned(),
+        ..DAYS => format!("{} times a year", rounded(per_year)),
+        _ if per_year < 1.5 * DAYS => "once a day".to_owned(),
+        _ => format!("{} times a day", rounded(per_year / DAYS)),
+    }
+}
+
+/// Rounds to two significant digits.
+fn two_digits(number: f64) -> u64 {
+    let whole = number.round() as u64;
+    let unit = 10_u64.pow(whole.checked_ilog10().unwrap_or(0).saturating_sub(1));
+    whole.saturating_add(unit / 2) / unit * unit
 }
 
 /// Formats a number with at least three significant digits. Float formatting would add to the size of

@@ -8,7 +8,35 @@ use super::claims;
 use crate::kit::claim::{Extent, LeftOut};
 use crate::questions::tolerances::{Figure, FigureGroup, Limit, Margin, Requests, Tolerance, Tolerances};
 
+impl FigureGroup {
+    /// Returns the heading.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Survival => "The holder keeps the lock through",
+            Self::Takeover => "The next worker takes over within",
+            Self::Overlap => "Two workers act at once for",
+            Self::Risk => "Data is at risk from",
+        }
+    }
+}
+
 impl Tolerance {
+    /// Returns the value in a few words: "8 s", "none up to 60 s".
+    pub fn value_text(&self) -> String {
+        let is_risk = self.figure.group() == FigureGroup::Risk;
+        match self.limit {
+            Limit::Pending => "not examined yet".to_owned(),
+            Limit::NotApplicable => "does not apply".to_owned(),
+            Limit::Unknown if self.is_invalid => "unknown: invalid experiment".to_owned(),
+            Limit::Unknown => "unknown: too many events".to_owned(),
+            Limit::At(_) if self.needs_no_fault() => "even without it".to_owned(),
+            Limit::At(limit) => limit.to_string(),
+            Limit::Beyond(most) if is_risk => format!("none up to {most}"),
+            Limit::Beyond(most) if self.figure.is_waiting_time() => format!("no end within {most}"),
+            Limit::Beyond(most) => format!("at least {most}"),
+        }
+    }
+
     /// Returns "proven", "sampled", or "assumed" if a default of the model decides the value; nothing for a figure without a value.
     pub fn certainty(&self) -> &'static str {
         match self.limit {
@@ -122,7 +150,7 @@ impl Tolerances {
         json["margin"] = json!(self.margin.map(|own| json!({ "us": own.time.as_micros(), "ppm": own.ppm })));
         json["claims"] = claims::json(&self.claims());
         json["evidence"] = self.evidence.json();
-        json["notes"] = json!(self.notes);
+        json["notes"] = json!(self.notes());
         json["runs"] = json!(self.runs);
         json
     }

@@ -1,6 +1,7 @@
 //! Goals, proposals and conflicts of `tune`, as text and as JSON.
 
-use document::text::length;
+use document::text::{join_words, length};
+use kernel::Span;
 use serde_json::{Value, json};
 
 use super::claims;
@@ -16,6 +17,23 @@ impl Goals {
         survival.into_iter().chain(takeover).collect::<Vec<_>>().join(", ")
     }
 
+    /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
+    pub fn survival_text(&self) -> String {
+        let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
+        let fault = |(figure, time): &(Figure, Span)| {
+            let noun = match figure {
+                Figure::OutageSilent if is_both => return None,
+                Figure::OutageRefused if is_both => "an outage of",
+                Figure::OutageRefused => "refused connections for",
+                Figure::OutageSilent => "a silent outage of",
+                Figure::Latency => "added latency of",
+                _ => &format!("{} of", figure.label()),
+            };
+            Some(format!("{noun} {}", length(*time)))
+        };
+        join_words(&self.survive.iter().filter_map(fault).collect::<Vec<_>>(), "and")
+    }
+
     fn json(&self) -> Value {
         let all = self.survive.iter().copied().chain(self.takeover.map(|time| (Figure::TakeoverCrash, time)));
         all.map(|(figure, time)| (format!("{}_us", figure.name()), time.as_micros())).collect()
@@ -29,7 +47,7 @@ impl Tuning {
         json!({
             "settings": list(&self.proposals),
             "before": self.before.json(),
-            "conflict": self.conflict,
+            "conflict": self.conflict.as_ref().map(ToString::to_string),
             "nearest": list(&self.nearest),
             "claims": claims::json(&self.claims()),
             "evidence": self.before.evidence.json(),

@@ -134,7 +134,7 @@ fn a_drop_keeps_its_target_and_start() {
         ["clock-drift W1 1.25s 16s -750000", "pause W2 1.25s 15s", "partition s1 others 1.25s 15s"];
     assert_eq!(added.each_ref().map(keys), expected);
     let unknown = add_common_fault(&first, &run(&first), CommonFault::Pause, &on("W9"));
-    assert_eq!(unknown.unwrap_err(), "No process is called W9.");
+    assert_eq!(unknown.unwrap_err().to_string(), "No process is called W9.");
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn the_playground_is_broken_by_a_slow_worker_or_a_fast_server_and_not_by_a_fast_
 fn independent_servers_have_no_failover() {
     let redlock = story("redlock", &[]);
     assert_eq!(
-        add_common_fault(&redlock, &run(&redlock), CommonFault::Failover, &near(1)).unwrap_err(),
+        add_common_fault(&redlock, &run(&redlock), CommonFault::Failover, &near(1)).unwrap_err().to_string(),
         "Redlock has no leader that could fail over: its servers are independent. Crash one of them instead."
     );
 }

@@ -78,8 +78,8 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
     ];
     for ((name, on, at, size), expected) in cases {
         let idle = explain(&calm(name), on, at, size);
-        let said =
-            idle.as_ref().map(|idle| (&*idle.reason, idle.offer.as_ref().map_or("", |offer| &offer.label)));
+        let label = idle.iter().flat_map(|idle| &idle.offer).map(|offer| offer.label()).collect::<String>();
+        let said = idle.as_ref().map(|idle| (&*idle.reason, &*label));
         assert_eq!(said, Some(expected), "{name}: {size} on {on}");
     }
 }
@@ -112,8 +112,8 @@ fn every_offer_changes_the_run() {
                 offers += 1;
                 let with = run(&offer.document);
                 offer.document.set(&format!("fault.{}.enabled", offer.fault), "false").unwrap();
-                assert!(differs(&with, &run(&offer.document)), "{name}: {}", offer.label);
-                assert!(offer.label.chars().count() <= 44, "{name}: {}", offer.label);
+                assert!(differs(&with, &run(&offer.document)), "{name}: {}", offer.label());
+                assert!(offer.label().chars().count() <= 44, "{name}: {}", offer.label());
             }
         }
     }

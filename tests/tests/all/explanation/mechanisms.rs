@@ -25,7 +25,7 @@ fn dropped(story: &str, fault: CommonFault, group: Group, millis: u64) -> String
     let placement = Placement::On(on, SimTime::from_millis(millis));
     let (document, id) = add_common_fault(&case.document, &before, fault, &placement).expect(&what);
     let run = simulate(&document.scenario().expect(&what)).explained();
-    let offer = fault_offer(&document, &run, &id).map(|offer| format!("[{}]\n", offer.label));
+    let offer = fault_offer(&document, &run, &id).map(|offer| format!("[{}]\n", offer.label()));
     text(&what, &run, Move::Selected(&id)) + &offer.unwrap_or_default()
 }
 

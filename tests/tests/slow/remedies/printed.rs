@@ -476,7 +476,9 @@ fn lint_asks_for_no_change_that_the_product_cannot_make() {
 #[test]
 fn tune_calls_no_settings_too_short_that_it_could_not_simulate() {
     let tuning = tune(&preset("etcd-mutex", &[]), "pause=3h");
-    assert!(tuning.conflict.is_some_and(|why| why.contains("unknown")) && tuning.nearest.is_empty());
+    assert!(
+        tuning.conflict.is_some_and(|why| why.to_string().contains("unknown")) && tuning.nearest.is_empty()
+    );
 }
 
 #[test]

@@ -114,7 +114,7 @@ fn a_limit_on_renewals_is_no_risk_from_a_fault() {
 #[test]
 fn starts_that_do_damage_without_a_fault_are_named() {
     let notes =
-        |claim| sheet(&preset("postgres-row", &[("lock.claim", claim)]), &[Figure::RiskDrift]).notes.len();
+        |claim| sheet(&preset("postgres-row", &[("lock.claim", claim)]), &[Figure::RiskDrift]).notes().len();
     assert_eq!(notes("check-then-write"), notes("atomic") + 1);
 }
 

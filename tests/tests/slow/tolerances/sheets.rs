@@ -155,7 +155,7 @@ fn a_wrong_clock_is_part_of_the_sheet() {
         let sets = [&[("lock.timestamps", "client"), ("host", &hosts)], sets].concat();
         let sheet = sheet(&preset("postgres-row", &sets), &[Figure::Overlap]);
         assert!(seconds(&sheet, Figure::Overlap) > 1.0 && !sheet.figures[0].proven);
-        assert_eq!(sheet.notes[0], "Both workers hold the lock at once, even without a fault.");
+        assert_eq!(sheet.notes()[0], "Both workers hold the lock at once, even without a fault.");
     }
     let fast = preset("kubernetes", &[("host", r#"[{ name = "B", drift_ppm = "100 %" }]"#)]);
     let sheet = sheet(&fast, &[Figure::TakeoverCrash, Figure::Overlap]);
@@ -199,7 +199,7 @@ fn the_notes_name_settings_that_the_product_changes() {
         ("curator", "60s", "grants a lease of 40 s, not 60 s"),
         ("kubernetes", "60s", "two thirds of the lease"),
     ] {
-        let notes = sheet(&preset(name, &[("lock.ttl", ttl)]), &[]).notes;
+        let notes = sheet(&preset(name, &[("lock.ttl", ttl)]), &[]).notes();
         assert!(notes[0].contains(note), "{notes:?}");
     }
 }

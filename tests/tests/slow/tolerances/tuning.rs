@@ -131,7 +131,7 @@ fn values_between_the_round_ones_come_before_a_conflict() {
     let document = preset("controller-runtime", &[]);
     let tuning = tune(&document, &goals(&["outage=60s"], Some(85)));
     assert_eq!((tuning.conflict, &tuning.proposals[0].values[..]), (None, &secs([78, 61, 1])[..]));
-    let conflict = tune(&document, &goals(&["outage=60s"], Some(80))).conflict.unwrap();
+    let conflict = tune(&document, &goals(&["outage=60s"], Some(80))).conflict.unwrap().to_string();
     assert!(
         conflict.contains("LeaseDuration = 78 s, RenewDeadline = 61 s and RetryPeriod = 1 s"),
         "{conflict}"
@@ -144,7 +144,7 @@ fn a_conflict_names_the_margin_that_is_kept() {
     let document = preset("controller-runtime", &[("lock.ttl", "50s"), ("lock.renew_deadline", "35s")]);
     let tuning = tune(&document, &goals(&["outage=30s"], Some(45)));
     assert_eq!(tuning.before.margin.unwrap().time, Span::from_secs(13));
-    let conflict = tuning.conflict.unwrap();
+    let conflict = tuning.conflict.unwrap().to_string();
     for value in ["13 s", "26 %", "RetryPeriod below 1 s"] {
         assert!(conflict.contains(value), "{value}: {conflict}");
     }
@@ -153,7 +153,7 @@ fn a_conflict_names_the_margin_that_is_kept() {
 #[test]
 fn a_conflict_names_the_shorter_lease_that_survives() {
     let document = preset("redis", &[("worker.A.renew.give_up", r#"{ after = "20s" }"#)]);
-    let conflict = tune(&document, &goals(&["outage=5s"], Some(10))).conflict.unwrap();
+    let conflict = tune(&document, &goals(&["outage=5s"], Some(10))).conflict.unwrap().to_string();
     assert!(conflict.contains("With a shorter lease"), "{conflict}");
 }
 
@@ -180,7 +180,7 @@ fn the_shortest_lease_is_that_of_the_product() {
 fn a_lease_outlasts_a_holder_that_does_not_count_it() {
     let document = preset("redis", &[("worker.A.renew.give_up", r#"{ after = "20s" }"#)]);
     let tuning = tune(&document, &goals(&[], Some(10)));
-    assert!(tuning.conflict.unwrap().contains("With a shorter lease, the margin would shrink"));
+    assert!(tuning.conflict.unwrap().to_string().contains("With a shorter lease, the margin would shrink"));
     assert!(tuning.nearest.iter().all(|near| near.values[0] == Span::from_secs(30)));
 }
 

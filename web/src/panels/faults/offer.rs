@@ -29,7 +29,8 @@ pub(super) fn Offer() -> impl IntoView {
         }
     });
     let ctx = TimelineContext::from_context();
-    let button = move |FaultOffer { label, document, fault }| {
+    let button = move |offer: FaultOffer| {
+        let (label, FaultOffer { document, fault, .. }) = (offer.label(), offer);
         let apply = move |_| {
             session.add_fault(Ok((document.clone(), fault.clone())));
             ctx.focus_fault(&fault);

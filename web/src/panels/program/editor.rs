@@ -29,7 +29,7 @@ impl Listing {
     fn pause(self, line: usize) {
         let (now, run) = (self.session.document.get_untracked(), self.session.run.get_untracked());
         let paused = pause_at_line(&now.document, &run, &self.program.get_untracked(), line);
-        self.session.add_fault(paused);
+        self.session.add_fault(paused.map_err(String::from));
     }
 }
 

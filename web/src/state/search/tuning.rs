@@ -122,12 +122,12 @@ impl Sheet {
         };
         let rows = tolerances.figures.iter().filter(|tolerance| tolerance.limit != Limit::NotApplicable);
         let requests = tolerances.requests.map(|requests| format!("Requests: {}.", requests.text()));
-        let mut conditions: Vec<String> = tolerances.warnings().cloned().collect();
+        let mut conditions: Vec<String> = tolerances.warnings().map(str::to_owned).collect();
         conditions.extend(tolerances.evidence.condition());
         let mut notes = vec![tolerances.evidence.text()];
         notes.extend(tolerances.margin.map(|margin| margin_text(margin) + "."));
         notes.extend(requests);
-        notes.extend_from_slice(&tolerances.notes);
+        notes.extend(tolerances.notes());
         Self {
             rows: rows.map(row).collect(),
             conditions: in_page_words(&conditions.join(" ")),
@@ -177,7 +177,10 @@ impl Advice {
             "This goal does not apply."
         };
         Self {
-            conflict: tuning.conflict.as_deref().map(|why| format!("{lead} {}", conflict_text(why))),
+            conflict: tuning
+                .conflict
+                .as_ref()
+                .map(|why| format!("{lead} {}", conflict_text(&why.to_string()))),
             offers,
             hazard: hazard.as_deref().map(in_page_words),
         }

@@ -90,7 +90,7 @@ impl Session {
     /// Returns the document with a fault of a size at which something happens.
     pub(crate) fn with_common_fault(self, fault: CommonFault, near: SimTime) -> WithFault {
         let (checked, run) = self.target_of_drop(None);
-        add_common_fault(&checked.document, &run, fault, &Placement::Near(near))
+        Ok(add_common_fault(&checked.document, &run, fault, &Placement::Near(near))?)
     }
 
     /// Adds a fault and selects it, or shows why it cannot be added.

@@ -7,7 +7,7 @@ use kernel::{FaultId, SimTime, Span};
 use scenario::listing::{Program, Visit};
 use scenario::{Run, simulate};
 
-use super::{INPUTS_MAX, RUNS_MAX, sizes};
+use super::{INPUTS_MAX, RUNS_MAX, Refusal, sizes};
 
 /// Returns the document with a pause of the first worker that reaches the line with this index, and the id of that pause.
 ///
@@ -15,20 +15,20 @@ use super::{INPUTS_MAX, RUNS_MAX, sizes};
 /// an ordinary fault, which keeps its time when the program changes.
 ///
 /// # Errors
-/// A sentence that says why no worker can be paused there.
+/// If no worker can be paused there.
 pub fn pause_at_line(
     document: &Document,
     run: &Run,
     program: &Program,
     line: usize,
-) -> Result<(Document, String), String> {
+) -> Result<(Document, String), Refusal> {
     let visits = program.visits(run);
-    let mut refusal = "No worker spends any time at this line in this run.";
+    let mut refusal = Refusal::LineNotVisited;
     for visit in visits.iter().filter(|visit| visit.line == line).take(RUNS_MAX) {
         let step = program.lines[line].step.as_ref();
         let mut paused = document.clone();
-        let id = add_pause(&mut paused, run, visit, step).map_err(|problem| problem.message)?;
-        let scenario = paused.scenario().map_err(|problems| problems.to_string())?;
+        let id = add_pause(&mut paused, run, visit, step).map_err(Refusal::Edit)?;
+        let scenario = paused.scenario().map_err(Refusal::Invalid)?;
         if run.inputs_taken > INPUTS_MAX {
             return Ok((paused, id));
         }
@@ -43,9 +43,9 @@ pub fn pause_at_line(
         if program.interrupted_by(&simulate(&scenario), pause).is_some_and(|at| Some(at.line) == expected) {
             return Ok((paused, id));
         }
-        refusal = "No pause would hold a worker at this line, because another event comes first. Change a duration a little, or turn the other faults off.";
+        refusal = Refusal::LineMissed;
     }
-    Err(refusal.to_owned())
+    Err(refusal)
 }
 
 fn add_pause(

@@ -1,12 +1,12 @@
 //! A fault of one size that can be dropped anywhere on one lane. Bands and drops both come from here, so they agree.
 
+use document::Document;
 use document::model::{FaultKind, Scenario};
-use document::{Document, Problems};
 use kernel::{ProcessId, SimTime, Span};
 use scenario::{Preview, Run};
 
 use super::candidate::{Site, forms, least_length};
-use super::{CommonFault, Continued, NO_LEADER, no_failover, sizes};
+use super::{CommonFault, Continued, Refusal, no_failover, sizes};
 use crate::kit::catalogue::{before_writes, leader};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::{span, steps};
@@ -22,14 +22,6 @@ pub enum PickedFault {
 }
 
 impl PickedFault {
-    /// Returns the name on buttons.
-    pub fn title(self) -> &'static str {
-        match self {
-            Self::Common(fault) => fault.title(),
-            Self::Kind(kind) => kind.text().title,
-        }
-    }
-
     /// Returns true if the fault hits the leader, wherever it is dropped.
     pub const fn is_failover(self) -> bool {
         matches!(self, Self::Common(CommonFault::Failover) | Self::Kind(FaultKind::Failover))
@@ -61,9 +53,9 @@ impl FaultDrop {
     /// Sizes a fault for a process. `run` is the run of the document. Simulates nothing.
     ///
     /// # Errors
-    /// A sentence that says why the process cannot have such a fault.
-    pub fn new(document: &Document, run: &Run, picked: PickedFault, on: &str) -> Result<Self, String> {
-        let process = run.topology.process(on).ok_or_else(|| format!("No process is called {on}."))?;
+    /// If the process cannot have such a fault.
+    pub fn new(document: &Document, run: &Run, picked: PickedFault, on: &str) -> Result<Self, Refusal> {
+        let process = run.topology.process(on).ok_or_else(|| Refusal::NoProcess(on.to_owned()))?;
         if picked.is_failover() && !run.scenario.lock.has_failover() {
             return Err(no_failover(run));
         }
@@ -116,34 +108,30 @@ impl FaultDrop {
     /// Adds the fault, and lengthens a run that would end before the fault or its result.
     ///
     /// # Errors
-    /// A sentence that says why the fault cannot start there.
-    pub fn at(&self, start: Span) -> Result<Dropped, String> {
+    /// If the fault cannot start there.
+    pub fn at(&self, start: Span) -> Result<Dropped, Refusal> {
         let (mut dropped, scenario) = self.added(start)?;
         let continued = Continued::to_result(&scenario);
         if continued.preview.as_ref().is_some_and(|preview| preview.missed_faults.contains(&dropped.id)) {
-            return Err(NO_LEADER.to_owned());
+            return Err(Refusal::NoLeader);
         }
-        continued.apply_to(&mut dropped.document).map_err(|problem| problem.message)?;
+        continued.apply_to(&mut dropped.document).map_err(Refusal::Edit)?;
         Ok(Dropped { preview: continued.preview, ..dropped })
     }
 
     /// Adds the fault without a simulation, and lengthens the run only up to its start. Also returns the new scenario.
     ///
     /// # Errors
-    /// A sentence that says why the document is invalid with this fault.
-    pub fn added(&self, start: Span) -> Result<(Dropped, Scenario), String> {
+    /// If the document is invalid with this fault.
+    pub fn added(&self, start: Span) -> Result<(Dropped, Scenario), Refusal> {
         let start = self.before_write(start).unwrap_or(span(steps(start)));
-        let refusal = |problems: Problems| {
-            let why = problems.0.first().map_or("", |problem| &problem.message);
-            format!("This fault cannot be added: {why}.")
-        };
         let (mut document, mut fault) = (self.document.clone(), self.fault.clone());
         if self.holds_back_write(start) {
             fault.form = Form::PauseBeforeSend;
         }
-        let id = fault.add_to(&mut document, start).map_err(|problem| refusal(problem.into()))?;
-        Continued::make_room(&mut document).map_err(|problem| refusal(problem.into()))?;
-        let scenario = document.scenario().map_err(refusal)?;
+        let id = fault.add_to(&mut document, start).map_err(|problem| Refusal::NotAllowed(problem.into()))?;
+        Continued::make_room(&mut document).map_err(|problem| Refusal::NotAllowed(problem.into()))?;
+        let scenario = document.scenario().map_err(Refusal::NotAllowed)?;
         Ok((Dropped { document, id, preview: None }, scenario))
     }
 }

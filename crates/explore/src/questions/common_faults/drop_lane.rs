@@ -4,7 +4,7 @@ use document::Document;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
 
-use super::{FaultDrop, PickedFault};
+use super::{FaultDrop, PickedFault, Refusal};
 
 /// A fault with its size for each start on a lane.
 #[derive(Clone, Debug)]
@@ -18,13 +18,13 @@ impl DropLane {
     /// Sizes a fault for the lane of a process, or else for that of the lock service. `run` is the run of the document.
     ///
     /// # Errors
-    /// A sentence that says why the lane cannot have such a fault.
+    /// If the lane cannot have such a fault.
     pub fn new(
         document: &Document,
         run: &Run,
         picked: PickedFault,
         process: Option<ProcessId>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Refusal> {
         let first = process.or_else(|| FaultDrop::leader(run, SimTime::ZERO));
         let mut targets = Vec::from_iter(first.map(|first| (SimTime::ZERO, first)));
         if process.is_none() {
@@ -40,9 +40,9 @@ impl DropLane {
         run: &Run,
         picked: PickedFault,
         targets: &[(SimTime, ProcessId)],
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Refusal> {
         if targets.is_empty() {
-            return Err("This scenario has no lock service.".to_owned());
+            return Err(Refusal::NoLockService);
         }
         let mut drops = Vec::new();
         for &(from, target) in targets {

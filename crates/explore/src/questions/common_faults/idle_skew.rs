@@ -1,7 +1,6 @@
 //! Finds out if a skew changes nothing, and a change after which it does.
 
 use document::model::Fault;
-use document::text::{drift, instant, offset, possessive};
 use document::{Document, Dur, FaultKey, Owner, Path, WorkerKey, skip_invalid};
 use kernel::{FaultId, ProcessId, SimTime, Span};
 use scenario::facts::FaultTarget;
@@ -10,7 +9,7 @@ use scenario::{Member, Run, simulate};
 
 use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
-use super::offer::Impact;
+use super::offer::{FaultOffer, Impact, Offered};
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX, sizes};
 use crate::kit::new_fault::Form;
 
@@ -19,17 +18,7 @@ use crate::kit::new_fault::Form;
 pub struct IdleSkew {
     /// Why the skew changes nothing.
     pub reason: String,
-    pub offer: Option<SkewOffer>,
-}
-
-/// A change after which a fault matters.
-#[derive(Clone, PartialEq, Debug)]
-pub struct SkewOffer {
-    /// Text of a button.
-    pub label: String,
-    pub document: Document,
-    /// Id of the fault in `document`.
-    pub fault: String,
+    pub offer: Option<FaultOffer>,
 }
 
 /// Explains the fault with this id, if it is an enabled jump or drift that changes nothing. `run` is the run
@@ -44,7 +33,7 @@ pub fn idle_skew(document: &Document, run: &Run, fault: &str) -> Option<IdleSkew
 }
 
 /// Returns a change for a skew that changes nothing, or that is on a clock that ends no lease and makes no write stale.
-pub(super) fn skew_offer(document: &Document, run: &Run, fault: &str) -> Option<SkewOffer> {
+pub(super) fn skew_offer(document: &Document, run: &Run, fault: &str) -> Option<FaultOffer> {
     let search = OfferSearch::of(document, fault, Skew::of(document, run, fault)?)?;
     let without = &search.skew.without;
     let moves_stop_time = search.skew.is_jump() && stops_by_wall(run, search.member.process);
@@ -125,7 +114,7 @@ impl<'a> OfferSearch<'a> {
         })
     }
 
-    fn first(&self) -> Option<SkewOffer> {
+    fn first(&self) -> Option<FaultOffer> {
         let run = self.skew.run;
         let measures_lease = run.facts.beliefs.iter().any(|hold| {
             let is_hit = hold.from <= self.until && hold.ended.is_none_or(|(at, _)| at > self.from);
@@ -141,20 +130,21 @@ impl<'a> OfferSearch<'a> {
     }
 
     /// Lets the worker measure its lease on the wall clock, with the same jump or with one of a whole lease.
-    fn with_wall_clock(&self) -> Option<SkewOffer> {
+    fn with_wall_clock(&self) -> Option<FaultOffer> {
         let name = &self.member.name;
         // The document may have been edited since the run.
         self.document.at(&Path::table(Owner::Worker, name))?;
         let mut document = self.document.clone();
         skip_invalid(document.edit(&Path::worker(name, WorkerKey::RENEW_CLOCK), "wall"))?;
         let without = run_without(&document, self.fault)?;
-        let label = format!("Let {name} use its wall clock");
-        let same = SkewOffer { label, document, fault: self.fault.to_owned() };
+        let wall_clock = |jump| Offered::WallClock { on: name.to_string(), jump };
+        let same =
+            FaultOffer { document, fault: self.fault.to_owned(), change: wall_clock(None), start: None };
         if matters(&same, &without) {
             return Some(same);
         }
         let lease = sizes::rounded_up(sizes::lease(&without.scenario)).display_micros();
-        let mut larger = SkewOffer { label: format!("{}, jump {}", same.label, offset(lease)), ..same };
+        let mut larger = FaultOffer { change: wall_clock(Some(lease)), ..same };
         skip_invalid(Form::Jump(lease).set(&mut larger.document, self.fault))?;
         matters(&larger, &without).then_some(larger)
     }
@@ -179,7 +169,7 @@ impl<'a> OfferSearch<'a> {
         at_sites(run, CommonFault::ClockSkew, &sites)
     }
 
-    fn replaced_by(&self, other: &Candidate) -> Option<SkewOffer> {
+    fn replaced_by(&self, other: &Candidate) -> Option<FaultOffer> {
         let (mut document, mut fault) = (self.document.clone(), self.fault.to_owned());
         let is_on_host = self.skew.run.topology.host(&other.on) == Some(self.member.host);
         let (is_same_kind, has_moved) =
@@ -198,25 +188,18 @@ impl<'a> OfferSearch<'a> {
             document.remove_fault(&fault).ok()?;
             fault = other.add_to(&mut document).ok()?;
         }
-        let its = possessive(&other.on);
-        let (change, when) = match other.form {
-            Form::Drift(ppm) if is_on_host && !is_same_kind && !has_moved => {
-                (format!("Use a drift instead: {}", drift(ppm)), "from")
-            }
-            Form::Drift(ppm) => (format!("Run {its} clock {}", drift(ppm)), "from"),
-            Form::Jump(by) => {
-                let way = if by < 0 { "back" } else { "ahead" };
-                (format!("Set {its} clock {} {way}", offset(by.abs())), "at")
-            }
+        let on = other.on.clone();
+        let change = match other.form {
+            Form::Drift(ppm) if is_on_host && !is_same_kind && !has_moved => Offered::DriftInstead { ppm },
+            Form::Drift(ppm) => Offered::Drift { on, ppm },
+            Form::Jump(by) => Offered::Jump { on, by },
             _ => return None,
         };
-        let label =
-            if has_moved { format!("{change} {when} {}", instant(SimTime::ZERO + other.at)) } else { change };
-        Some(SkewOffer { label, document, fault })
+        Some(FaultOffer { document, fault, change, start: has_moved.then_some(other.at) })
     }
 }
 
 /// Returns true if the skew of an offer visibly changes a run.
-fn matters(offer: &SkewOffer, without: &Run) -> bool {
+fn matters(offer: &FaultOffer, without: &Run) -> bool {
     run_of(&offer.document).is_some_and(|run| Difference::of(without, &run) >= Difference::Times)
 }

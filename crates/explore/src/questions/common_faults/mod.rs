@@ -12,7 +12,7 @@ mod sizes;
 
 use document::limits::HORIZON_MAX;
 use document::model::{FaultKind, Scenario};
-use document::{Document, Dur};
+use document::{Document, Dur, Problem, Problems};
 use kernel::SimTime;
 use scenario::facts::FaultTarget;
 use scenario::{Run, simulate};
@@ -23,7 +23,8 @@ pub use self::continued::Continued;
 use self::difference::Difference;
 pub use self::drop::{Dropped, FaultDrop, PickedFault};
 pub use self::drop_lane::DropLane;
-pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
+pub use self::idle_skew::{IdleSkew, idle_skew};
+pub(crate) use self::offer::Offered;
 pub use self::offer::{FaultOffer, fault_offer};
 use crate::kit::new_fault::Form;
 
@@ -31,8 +32,6 @@ use crate::kit::new_fault::Form;
 const RUNS_MAX: usize = 12;
 /// Number of inputs above which a run is too slow to repeat while someone waits.
 const INPUTS_MAX: u64 = 20_000;
-
-const NO_LEADER: &str = "This fault would hit nobody: no server leads at that time.";
 
 /// A fault that [`add_common_fault`] can size.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,16 +46,6 @@ pub enum CommonFault {
 impl CommonFault {
     pub const ALL: [Self; 4] = [Self::Pause, Self::ClockSkew, Self::Failover, Self::Partition];
 
-    /// Returns the name on buttons.
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Pause => "Pause",
-            Self::ClockSkew => "Clock skew",
-            Self::Failover => "Failover",
-            Self::Partition => "Partition",
-        }
-    }
-
     /// Returns the name in attributes and ids.
     pub const fn name(self) -> &'static str {
         match self {
@@ -66,16 +55,33 @@ impl CommonFault {
             Self::Partition => "partition",
         }
     }
+}
 
-    /// Returns an explanation for people who choose a fault.
-    pub const fn about(self) -> &'static str {
-        match self {
-            Self::Pause => "a process stops for a while, and its clocks keep running",
-            Self::ClockSkew => "a host's clock jumps, or runs too fast or too slow",
-            Self::Failover => "the lock service's leader crashes; a single server restarts",
-            Self::Partition => "a worker is cut off from the lock service, or a server from all others",
-        }
-    }
+/// Reason for which a scenario cannot have a fault.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Refusal {
+    NoWorker,
+    NoLockService,
+    /// No process has this name.
+    NoProcess(String),
+    /// A failover needs a lock service.
+    NothingToFailOver,
+    /// A failover needs a leader, which the service with this name never has.
+    IndependentServers {
+        service: String,
+    },
+    /// No server leads at the start of a failover.
+    NoLeader,
+    /// No worker spends any time at the line of a pause.
+    LineNotVisited,
+    /// Another event comes before a pause would hold a worker at its line.
+    LineMissed,
+    /// The document does not allow the fault.
+    NotAllowed(Problems),
+    /// An edit that goes with the fault has failed.
+    Edit(Problem),
+    /// The document is invalid after the edits.
+    Invalid(Problems),
 }
 
 /// Place at which someone asks for a fault.
@@ -97,13 +103,13 @@ pub enum Placement {
 /// something, and otherwise a drift of 300 %. Where a leader lease is the lock, a server's clock runs at half speed instead.
 ///
 /// # Errors
-/// A sentence that says why the scenario cannot have such a fault.
+/// If the scenario cannot have such a fault.
 pub fn add_common_fault(
     document: &Document,
     run: &Run,
     fault: CommonFault,
     placement: &Placement,
-) -> Result<(Document, String), String> {
+) -> Result<(Document, String), Refusal> {
     // Candidates are simulated, so they cannot be compared with a recording.
     let simulated = run.is_recorded().then(|| simulate(&run.scenario));
     let run = simulated.as_ref().unwrap_or(run);
@@ -113,8 +119,7 @@ pub fn add_common_fault(
     let candidates = match placement {
         Placement::Near(playhead) => candidate::near(run, fault, *playhead),
         Placement::On(name, at) => {
-            let process =
-                run.topology.process(name).ok_or_else(|| format!("No process is called {name}."))?;
+            let process = run.topology.process(name).ok_or_else(|| Refusal::NoProcess(name.clone()))?;
             let mut candidates = candidate::at_sites(run, fault, &[Site::on(process, *at)]);
             if fault == CommonFault::ClockSkew {
                 candidates.truncate(1);
@@ -122,19 +127,19 @@ pub fn add_common_fault(
             candidates
         }
     };
-    let mut refusal = "The scenario has no worker.".to_owned();
+    let mut refusal = Refusal::NoWorker;
     let mut best = None;
     for candidate in candidates.iter().take(RUNS_MAX) {
         let (added, scenario) = match checked(document, candidate) {
             Ok(valid) => valid,
-            Err(why) => {
-                refusal = format!("This fault cannot be added: {why}.");
+            Err(problems) => {
+                refusal = Refusal::NotAllowed(problems);
                 continue;
             }
         };
         let changed = (run.inputs_taken <= INPUTS_MAX).then(|| simulate(&scenario));
         if changed.as_ref().is_some_and(|changed| !hits(changed, &added.1)) {
-            refusal = NO_LEADER.to_owned();
+            refusal = Refusal::NoLeader;
             continue;
         }
         let difference = changed.map_or(Difference::None, |changed| Difference::of(run, &changed));
@@ -149,18 +154,17 @@ pub fn add_common_fault(
     best.map(|(_, added)| added).ok_or(refusal)
 }
 
-/// Returns the document with a candidate, its id and the scenario, or the message of the first problem.
-fn checked(document: &Document, candidate: &Candidate) -> Result<((Document, String), Scenario), String> {
+/// Returns the document with a candidate, its id and the scenario.
+fn checked(document: &Document, candidate: &Candidate) -> Result<((Document, String), Scenario), Problems> {
     let mut document = document.clone();
-    let id = candidate.add_to(&mut document).map_err(|problem| problem.message)?;
-    let first = |problems: document::Problems| problems.0.into_iter().next().map(|problem| problem.message);
-    let mut scenario = document.scenario().map_err(|problems| first(problems).unwrap_or_default())?;
+    let id = candidate.add_to(&mut document)?;
+    let mut scenario = document.scenario()?;
     if candidate.form == Form::Failover {
         let is_restart = scenario.lock.nodes().len() == 1;
         let outage = if is_restart { candidate.length } else { sizes::succession(&scenario.lock) };
         if candidate.at + outage >= scenario.duration.0 {
             scenario.duration = Dur(sizes::rounded_up(candidate.at + outage.scaled(3, 2)).min(HORIZON_MAX));
-            document.set("duration", &scenario.duration.to_string()).map_err(|problem| problem.message)?;
+            document.set("duration", &scenario.duration.to_string())?;
         }
     }
     Ok(((document, id), scenario))
@@ -179,12 +183,10 @@ fn hits(run: &Run, id: &str) -> bool {
         .any(|block| usize::from(block.fault.0) == nth && block.target != FaultTarget::NotFound)
 }
 
-fn no_failover(run: &Run) -> String {
+fn no_failover(run: &Run) -> Refusal {
     if run.scenario.lock.nodes().is_empty() {
-        return "This scenario has no lock service that could fail over.".to_owned();
+        Refusal::NothingToFailOver
+    } else {
+        Refusal::IndependentServers { service: run.terms.service_as_subject().to_owned() }
     }
-    let service = run.terms.service_as_subject();
-    format!(
-        "{service} has no leader that could fail over: its servers are independent. Crash one of them instead."
-    )
 }

@@ -1,20 +1,61 @@
 //! Finds another size, target or start with which a fault matters more.
 
 use document::model::{Fault, FaultKind};
-use document::text::{instant, length};
 use document::{Document, Dur, FaultKey, Path, skip_invalid};
-use kernel::SimTime;
+use kernel::Span;
 use scenario::Run;
 
 use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
-use super::idle_skew::{SkewOffer, run_of, run_without, skew_offer};
+use super::idle_skew::{run_of, run_without, skew_offer};
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX};
 use crate::kit::catalogue::RESTART;
 use crate::kit::new_fault::Form;
 
 /// A change after which a fault matters more.
-pub type FaultOffer = SkewOffer;
+#[derive(Clone, PartialEq, Debug)]
+pub struct FaultOffer {
+    pub document: Document,
+    /// Id of the fault in `document`.
+    pub fault: String,
+    pub(crate) change: Offered,
+    /// The start of the fault, if that changes too.
+    pub(crate) start: Option<Span>,
+}
+
+/// The change of a [`FaultOffer`]. `on` is the name of a process.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Offered {
+    Pause {
+        on: String,
+        length: Span,
+    },
+    Partition {
+        on: String,
+        length: Span,
+    },
+    Failover {
+        length: Span,
+    },
+    /// With the size in microseconds.
+    Jump {
+        on: String,
+        by: i64,
+    },
+    Drift {
+        on: String,
+        ppm: i32,
+    },
+    /// A drift replaces a jump of the same clock, with the same start.
+    DriftInstead {
+        ppm: i32,
+    },
+    /// A worker measures its lease on the wall clock. The jump can get another size.
+    WallClock {
+        on: String,
+        jump: Option<i64>,
+    },
+}
 
 /// Effect of a fault, compared with the run without it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -117,16 +158,12 @@ fn changed_to(
         document.remove_fault(&id).ok()?;
         id = other.add_to(&mut document).ok()?;
     }
-    let action = match other.form {
-        Form::Pause => format!("Pause {}", other.on),
-        Form::Partition(_) => format!("Cut {} off", other.on),
-        Form::Failover => "Stop the leader".to_owned(),
+    let (on, length) = (other.on.clone(), other.length);
+    let change = match other.form {
+        Form::Pause => Offered::Pause { on, length },
+        Form::Partition(_) => Offered::Partition { on, length },
+        Form::Failover => Offered::Failover { length },
         _ => return None,
     };
-    let when = if has_moved { format!(" at {}", instant(SimTime::ZERO + other.at)) } else { String::new() };
-    Some(FaultOffer {
-        label: format!("{action}{when} for {} instead", length(other.length)),
-        document,
-        fault: id,
-    })
+    Some(FaultOffer { document, fault: id, change, start: has_moved.then_some(other.at) })
 }

@@ -31,12 +31,11 @@ mod shrink;
 use std::sync::Arc;
 
 use document::model::FaultKind;
-use document::text::{exact_time, join_words, rounded_length};
 use document::{Document, FaultKey, Path, Problems};
-use kernel::{SimTime, Span};
-use scenario::{Availability, Data, Trial, Unsettled, Verdict, simulate, topology};
+use kernel::Span;
+use scenario::{Availability, Data, Trial, Unsettled, Verdict};
 
-use self::part::{Part, Placed, Space, Task, Tried};
+use self::part::{Part, Space, Task, Tried};
 use self::plan::Plan;
 pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,

@@ -18,10 +18,8 @@
 mod lengths;
 mod search;
 
-use std::fmt;
-
-use document::text::{capitalised, count};
 use kernel::Span;
+use scenario::Unsettled;
 
 pub use self::lengths::FaultLengths;
 pub use self::search::HarmfulTimeSearch;
@@ -60,14 +58,23 @@ pub struct HarmfulTime {
     pub starts: (Span, Span),
     /// Shortest and longest length that the search covers.
     pub lengths: (Span, Span),
-    /// Reason for which the outcome of some starts is unknown, as a clause.
-    pub unknown: Option<String>,
+    pub unknown: Option<UnknownStarts>,
     /// True if the outcome of some starts is taken from their neighbors.
     pub is_sampled: bool,
     /// True if the scenario does harm without the fault.
     pub is_harmful_anyway: bool,
     /// For a scenario without a store: the time in which a start lets two workers work at once.
     pub concurrent: Option<Vec<(Span, Span)>>,
+}
+
+/// Reason for which the outcome of some starts is unknown.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UnknownStarts {
+    Unsettled(Unsettled),
+    /// The search has ended before it came to them.
+    Unexamined,
+    /// The document does not allow them.
+    Invalid,
 }
 
 impl HarmfulTime {
@@ -142,47 +149,6 @@ impl Incidents {
     pub fn per_year_in_all(&self) -> f64 {
         self.per_year * self.workers as f64
     }
-}
-
-impl fmt::Display for Incidents {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let bound = match (self.certainty, self.per_year > 0.0) {
-            (Certainty::HarmfulAnyway, _) => {
-                return f.write_str("The scenario violates safety even without this fault.");
-            }
-            (Certainty::Exact, false) => return f.write_str("Never."),
-            (Certainty::Estimated, false) => return f.write_str("No simulated length violates safety."),
-            (Certainty::Incomplete, false) => return f.write_str("Unknown."),
-            (Certainty::NotModelled, false) => return f.write_str("Unknown: the scenario has no store."),
-            (Certainty::Exact | Certainty::Estimated, true) => "",
-            (Certainty::Incomplete | Certainty::NotModelled, true) => "at least ",
-        };
-        f.write_str(&capitalised(&format!("{bound}{} per worker", frequency(self.per_year))))?;
-        if self.workers > 1 {
-            write!(f, ", {} for all {}", frequency(self.per_year_in_all()), count(self.workers))?;
-        }
-        f.write_str(".")
-    }
-}
-
-/// Describes a frequency: "once in 390 years", "5 times a day".
-pub(crate) fn frequency(per_year: f64) -> String {
-    const DAYS: f64 = 365.25;
-    let rounded = |number: f64| count(two_digits(number));
-    match per_year {
-        ..0.67 => format!("once in {} years", rounded(1.0 / per_year)),
-        ..1.5 => "once a year".to_owned(),
-        ..DAYS => format!("{} times a year", rounded(per_year)),
-        _ if per_year < 1.5 * DAYS => "once a day".to_owned(),
-        _ => format!("{} times a day", rounded(per_year / DAYS)),
-    }
-}
-
-/// Rounds to two significant digits.
-fn two_digits(number: f64) -> u64 {
-    let whole = number.round() as u64;
-    let unit = 10_u64.pow(whole.checked_ilog10().unwrap_or(0).saturating_sub(1));
-    whole.saturating_add(unit / 2) / unit * unit
 }
 
 #[cfg(test)]

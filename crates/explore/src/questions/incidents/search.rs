@@ -3,7 +3,7 @@
 use document::{Document, Dur, Problems};
 use kernel::{STEP_MICROS, Span};
 
-use super::HarmfulTime;
+use super::{HarmfulTime, UnknownStarts};
 use crate::kit::outcome::{Outcome, violates_safety};
 use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::strip::{Interval, StripSearch};
@@ -227,12 +227,11 @@ impl HarmfulTimeSearch {
     pub fn result(&self) -> HarmfulTime {
         let occurs = |has: fn(&Interval) -> bool| self.times(has).iter().any(|(_, time)| *time > Span::ZERO);
         let unknown = if let Some(why) = self.searches().find_map(|search| search.strip().unsettled()) {
-            Some(scenario::unsettled_reason(why))
+            Some(UnknownStarts::Unsettled(why))
         } else if self.lengths.is_empty() || occurs(Interval::is_unexamined) {
-            Some("the search ended before it had examined them".to_owned())
+            Some(UnknownStarts::Unexamined)
         } else {
-            occurs(|interval| interval.outcome == Outcome::Invalid)
-                .then(|| "the document does not allow them".to_owned())
+            occurs(|interval| interval.outcome == Outcome::Invalid).then_some(UnknownStarts::Invalid)
         };
         // Without any store, two workers that work at once have their own number.
         let is_harm = if self.has_store { Interval::violates_safety } else { has_lost_grant };

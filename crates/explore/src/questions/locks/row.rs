@@ -8,9 +8,7 @@ use kernel::Span;
 
 use super::setup::holder;
 use super::{CellSearch, LockFault, LockSetup, LockTable};
-use crate::kit::added_fault::without_repeats;
 use crate::kit::new_fault::{table, text};
-use crate::kit::trial::changed;
 
 /// Replication lag of Redis. The model has none by default, which no network achieves.
 pub(crate) const LAG: Span = Span::from_millis(100);
@@ -170,11 +168,6 @@ impl LockRow {
             .set_value(&Path::worker("A", WorkerKey::STORE_TIMEOUT), text(Dur(holder.store_timeout())))
             .ok()?;
         Some(document)
-    }
-
-    /// Returns the document in which no worker repeats its own write, which no lock would prevent.
-    pub(super) fn without_repeats(&self) -> Option<Document> {
-        changed(&self.document, &without_repeats(&self.document.scenario().ok()?))
     }
 
     /// Returns false if no worker gets the lock even without a fault. Takes a few simulations.

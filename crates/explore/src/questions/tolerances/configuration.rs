@@ -13,7 +13,7 @@ use super::program::Writes;
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
 
 /// The lock, the clients and the stores of a document.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Configuration {
     pub(crate) scenario: Scenario,
     pub(super) without_faults: Document,

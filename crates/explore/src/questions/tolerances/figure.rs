@@ -38,18 +38,6 @@ pub enum FigureGroup {
     Risk,
 }
 
-impl FigureGroup {
-    /// Returns the heading.
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Survival => "The holder keeps the lock through",
-            Self::Takeover => "The next worker takes over within",
-            Self::Overlap => "Two workers act at once for",
-            Self::Risk => "Data is at risk from",
-        }
-    }
-}
-
 impl Figure {
     /// All figures, in the order of a sheet.
     pub const ALL: [Self; 12] = [

@@ -12,10 +12,8 @@ mod bounds;
 mod claims;
 mod configuration;
 mod edits;
-mod expectations;
 mod experiment;
 mod figure;
-mod notes;
 mod own_runs;
 mod phases;
 mod presets;
@@ -28,6 +26,8 @@ mod times;
 mod variants;
 mod worst_case;
 
+use std::sync::Arc;
+
 use document::model::Client;
 use document::product::{Evidence, SettingValue};
 use document::{Document, Problems};
@@ -35,12 +35,10 @@ use kernel::Span;
 use scenario::link::Link;
 
 pub(crate) use self::configuration::Configuration;
-pub(crate) use self::expectations::check_tolerances;
 pub(crate) use self::experiment::FAILOVER;
 pub use self::figure::{Figure, FigureGroup};
 pub use self::presets::{preset, presets};
 pub use self::search::{Effort, ToleranceSearch};
-pub(crate) use self::steady::Steady;
 use crate::kit::claim::{Claim, Extent};
 
 /// The data sheet of a configuration.
@@ -52,8 +50,6 @@ pub struct Tolerances {
     pub figures: Vec<Tolerance>,
     /// Load on the lock service without a fault; `None` if the client does not keep the lock.
     pub requests: Option<Requests>,
-    /// Assumptions behind the figures, as sentences.
-    pub notes: Vec<String>,
     /// Number of simulations.
     pub runs: u64,
     /// The same settings, with their units and limits.
@@ -62,6 +58,19 @@ pub struct Tolerances {
     pub evidence: Evidence,
     /// `None` without a value for [`Figure::Overlap`].
     pub margin: Option<Margin>,
+    pub(crate) configuration: Arc<Configuration>,
+    pub(crate) without_fault: Option<WithoutFault>,
+}
+
+/// Harm that needs no fault, and makes all figures of a sheet doubtful.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WithoutFault {
+    /// Both workers hold the lock at once.
+    NotExclusive,
+    /// The holder loses the lock.
+    NotKept,
+    /// Data is at risk only with other starts of the workers, or with more items.
+    UnsafeVariant,
 }
 
 /// Least time from the stop of a holder that is cut off to the takeover.
@@ -179,22 +188,6 @@ impl Tolerance {
             (Limit::At(limit), false) if self.figure.group() == FigureGroup::Risk => limit > wanted,
             (Limit::At(limit) | Limit::Beyond(limit), false) => limit >= wanted,
             (Limit::Beyond(_), true) | (Limit::Pending | Limit::NotApplicable | Limit::Unknown, _) => false,
-        }
-    }
-
-    /// Returns the value in a few words: "8 s", "none up to 60 s".
-    pub fn value_text(&self) -> String {
-        let is_risk = self.figure.group() == FigureGroup::Risk;
-        match self.limit {
-            Limit::Pending => "not examined yet".to_owned(),
-            Limit::NotApplicable => "does not apply".to_owned(),
-            Limit::Unknown if self.is_invalid => "unknown: invalid experiment".to_owned(),
-            Limit::Unknown => "unknown: too many events".to_owned(),
-            Limit::At(_) if self.needs_no_fault() => "even without it".to_owned(),
-            Limit::At(limit) => limit.to_string(),
-            Limit::Beyond(most) if is_risk => format!("none up to {most}"),
-            Limit::Beyond(most) if self.figure.is_waiting_time() => format!("no end within {most}"),
-            Limit::Beyond(most) => format!("at least {most}"),
         }
     }
 

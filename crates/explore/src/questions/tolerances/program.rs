@@ -5,7 +5,7 @@ use document::{Document, Dur, Value};
 use kernel::Span;
 
 /// The stores under a lock, and the steps with which the holder uses them.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Writes {
     pub(crate) stores: Vec<String>,
     /// True if the holder writes to no store, so that one was added.

@@ -9,11 +9,10 @@ use serde_json::Value;
 use super::argued::is_argued;
 use super::configuration::Configuration;
 use super::experiment::Experiment;
-use super::notes::notes;
 use super::steady::Steady;
 use super::variants::Variants;
 use super::worst_case::{Stage, WorstCase};
-use super::{Figure, Margin, Tolerances};
+use super::{Figure, Margin, Tolerance, Tolerances, WithoutFault};
 use crate::kit::runner::Work;
 use crate::kit::search::Search;
 
@@ -145,12 +144,23 @@ impl ToleranceSearch {
         let idle = overlap.and_then(|case| case.times).map(|(_, shortest)| shortest);
         let variants = self.cases.iter().find_map(|case| case.experiment.variants.as_ref());
         let has_unsafe_variant = variants.is_some_and(|variants| variants.is_any_unsafe());
+        let (steady, renews) = (&self.steady, self.configuration.renews());
+        let without_fault = if !steady.is_exclusive || (steady.overlaps && renews) {
+            Some(WithoutFault::NotExclusive)
+        } else if !steady.is_kept && renews {
+            Some(WithoutFault::NotKept)
+        } else if has_unsafe_variant && !figures.iter().any(Tolerance::needs_no_fault) {
+            Some(WithoutFault::UnsafeVariant)
+        } else {
+            None
+        };
         let values = self.configuration.settings();
         Tolerances {
             settings: values.iter().map(|known| (known.setting.name, known.value)).collect(),
             values,
             evidence: self.configuration.client().evidence(),
-            notes: notes(&self.configuration, &self.steady, &figures, has_unsafe_variant),
+            configuration: self.configuration.clone(),
+            without_fault,
             figures,
             margin: idle.map(|idle| Margin::of(&self.configuration.client(), idle)),
             requests: self.steady.requests,

@@ -6,6 +6,7 @@ use kernel::Span;
 use crate::questions::tolerances::Margin;
 
 /// A rule that keeps the settings from being shorter.
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Floor {
     /// The lease keeps the current margin after the renew deadline, as a time and as a share.
     Margin,
@@ -22,6 +23,7 @@ pub(crate) enum Floor {
 }
 
 /// A way in which settings are less safe than the current ones.
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Breach {
     Lint(Box<Finding>),
     /// Two workers can act at once, or no run tells.

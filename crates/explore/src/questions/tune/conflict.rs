@@ -2,29 +2,54 @@
 
 use kernel::Span;
 
-use super::conditions::Floor;
+use super::conditions::{Breach, Floor};
 use super::evaluations::Missing;
 use super::family::{Family, round_down};
 use super::goals::meets;
-use super::reasons::Reasons;
 use super::search::Tuner;
-use super::{Goals, Proposal};
-use crate::questions::tolerances::{Effort, Figure, Limit, Tolerance, Tolerances};
+use super::{Goals, Proposal, Settings};
+use crate::questions::tolerances::{Effort, Figure, Limit, Margin, Tolerance, Tolerances};
 
-/// The reason in words, and settings for the nearest goals.
-type Conflict = Result<(String, Vec<Proposal>), Missing>;
+/// The reason for which no settings meet all goals, with every condition that excludes better ones.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Conflict {
+    pub(crate) reason: Reason,
+    pub(crate) settings: Settings,
+    pub(crate) goals: Goals,
+    /// Margin of the current settings.
+    pub(crate) margin: Option<Margin>,
+}
+
+/// Values are in the order of [`Settings::list`].
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Reason {
+    /// These values survive the faults, but are less safe. With `is_late`, their takeover misses the goal, too.
+    LessSafe { values: Vec<Span>, breach: Breach, is_late: bool },
+    /// The shortest values that survive the faults miss the goal for the takeover.
+    Slow { values: Vec<Span>, takeover: Option<Span>, floors: Vec<Floor> },
+    /// The configuration has no such figure.
+    Lacks(Figure),
+    /// The client stops renewing after this time, before the job ends.
+    HoldLimit(Span),
+    /// The longest values could not be simulated.
+    Unknown { longest: Vec<Span> },
+    /// Even the longest values miss these figures.
+    OutOfReach { longest: Vec<Span>, missed: Vec<Tolerance> },
+}
+
+/// A reason, and settings for the nearest goals.
+type Explained = Result<(Reason, Vec<Proposal>), Missing>;
 
 impl Tuner<'_> {
-    pub(super) fn conflict(&self, family: &Family<'_>, before: &Tolerances) -> Conflict {
+    pub(super) fn conflict(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
         let settings = &self.sheets.settings;
-        let reasons = Reasons { settings, goals: self.goals, margin: before.margin };
         let Some(values) = self.surviving(family)? else {
-            return self.out_of_reach(family, before, &reasons);
+            return self.out_of_reach(family, before);
         };
         if let Some(breach) = self.breach(&values)? {
             let is_late =
                 self.goals.takeover.is_some() && self.is_in_time(&values, Effort::Full)? == Some(false);
-            return Ok((reasons.exclusion(&values, &breach, is_late), Vec::new()));
+            return Ok((Reason::LessSafe { values, breach, is_late }, Vec::new()));
         }
         let floors = self.floors(family, settings.pick(&values, family.varied.role))?;
         let mut nearest: Vec<Proposal> = self.proposal(Some(values.clone()))?.into_iter().collect();
@@ -34,7 +59,7 @@ impl Tuner<'_> {
         if let Some(fast) = self.proposal(Tuner { goals: &only_takeover, ..*self }.meeting_all(family)?)? {
             nearest.push(Proposal { goals: self.reached(&fast.tolerances, &|time| time), ..fast });
         }
-        Ok((reasons.slow(&values, takeover, &floors), nearest))
+        Ok((Reason::Slow { values, takeover, floors }, nearest))
     }
 
     /// Returns every condition that excludes shorter settings than those with this value of the varied one.
@@ -53,27 +78,27 @@ impl Tuner<'_> {
     }
 
     /// Explains a fault that no settings survive.
-    fn out_of_reach(&self, family: &Family<'_>, before: &Tolerances, reasons: &Reasons<'_>) -> Conflict {
+    fn out_of_reach(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
         let lacks = |figure: &Figure| before.get(*figure).is_none_or(|own| own.limit == Limit::NotApplicable);
         if let Some(figure) = self.figures().into_iter().find(lacks) {
-            return Ok((reasons.lacks(figure).to_owned(), Vec::new()));
+            return Ok((Reason::Lacks(figure), Vec::new()));
         }
         let limit = self.sheets.settings.configuration.hold_limit();
         if let Some(most) = limit.filter(|most| self.goals.of(Figure::Job) >= Some(*most)) {
-            return Ok((reasons.hold_limit(most), Vec::new()));
+            return Ok((Reason::HoldLimit(most), Vec::new()));
         }
         let longest = family.values(self.candidates(family).0.last().copied().unwrap_or(family.varied.value));
         let is_known = |sheet: &&Tolerances| sheet.figures.iter().all(|known| known.limit != Limit::Unknown);
         let Some(sheet) = self.sheets.sheet(Some(&longest), &self.figures(), Effort::Quick)?.filter(is_known)
         else {
-            return Ok((reasons.unknown(&longest), Vec::new()));
+            return Ok((Reason::Unknown { longest }, Vec::new()));
         };
         let goals = Goals { takeover: None, ..self.reached(sheet, &round_down) };
         let relaxed = Tuner { goals: &goals, ..*self };
         let values = if goals.is_survived(before) { None } else { relaxed.meeting_all(family)? };
         let missed = self.goals.survive.iter().filter(|(figure, time)| !meets(sheet, *figure, *time));
-        let missed: Vec<&Tolerance> = missed.filter_map(|(figure, _)| sheet.get(*figure)).collect();
-        Ok((reasons.out_of_reach(&longest, &missed), relaxed.proposal(values)?.into_iter().collect()))
+        let missed = missed.filter_map(|(figure, _)| sheet.get(*figure).cloned()).collect();
+        Ok((Reason::OutOfReach { longest, missed }, relaxed.proposal(values)?.into_iter().collect()))
     }
 
     /// Returns the goals, with the faults lowered to what a sheet survives.

@@ -1,6 +1,6 @@
 //! Goals for the tolerances of a configuration.
 
-use document::text::{join_words, length, rounded_length};
+use document::text::rounded_length;
 use document::{Dur, hint};
 use kernel::Span;
 
@@ -72,23 +72,6 @@ impl Goals {
     /// Returns true if a sheet meets all goals.
     pub fn are_met(&self, sheet: &Tolerances) -> bool {
         self.is_survived(sheet) && self.is_in_time(sheet)
-    }
-
-    /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
-    pub fn survival_text(&self) -> String {
-        let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
-        let fault = |(figure, time): &(Figure, Span)| {
-            let noun = match figure {
-                Figure::OutageSilent if is_both => return None,
-                Figure::OutageRefused if is_both => "an outage of",
-                Figure::OutageRefused => "refused connections for",
-                Figure::OutageSilent => "a silent outage of",
-                Figure::Latency => "added latency of",
-                _ => &format!("{} of", figure.label()),
-            };
-            Some(format!("{noun} {}", length(*time)))
-        };
-        join_words(&self.survive.iter().filter_map(fault).collect::<Vec<_>>(), "and")
     }
 }
 

@@ -9,7 +9,6 @@ mod conflict;
 mod evaluations;
 mod family;
 mod goals;
-mod reasons;
 mod search;
 mod settings;
 mod trade_off;
@@ -18,6 +17,8 @@ pub use document::product::Snippet;
 use document::{Document, ValueChange};
 use kernel::Span;
 
+pub use self::conflict::Conflict;
+pub(crate) use self::conflict::Reason;
 pub use self::goals::Goals;
 pub(crate) use self::search::settings_with_runs;
 pub use self::search::{TuneSearch, settings_for};
@@ -34,8 +35,8 @@ pub struct Tuning {
     /// Settings that meet all goals: round ones that renew as often as now, then the tightest ones. If the current
     /// settings meet the goals, only they, or none if `lint` finds that they stop a holder too late.
     pub proposals: Vec<Proposal>,
-    /// Reason for which no settings meet all goals, with every condition that excludes better ones; `None` if some do.
-    pub conflict: Option<String>,
+    /// `None` if some settings meet all goals.
+    pub conflict: Option<Conflict>,
     /// After a conflict, settings that meet the nearest possible goals.
     pub nearest: Vec<Proposal>,
 }

@@ -9,7 +9,7 @@ use super::conditions::Breach;
 use super::evaluations::{Evaluations, Missing};
 use super::family::Family;
 use super::goals::meets;
-use super::{Goals, Proposal, Settings, Tuning};
+use super::{Conflict, Goals, Proposal, Settings, Tuning};
 use crate::kit::bisect::bisect;
 use crate::kit::search::Search;
 use crate::questions::tolerances::{Effort, Figure, Limit, ToleranceSearch};
@@ -132,9 +132,15 @@ impl<'a> Tuner<'a> {
             proposals.extend(self.proposal(usual.clone())?);
             proposals.extend(self.proposal(tight.filter(|tight| Some(tight) != usual.as_ref()))?);
             if proposals.is_empty() {
-                let (why, mut nearest) = self.conflict(&family, &before)?;
+                let (reason, mut nearest) = self.conflict(&family, &before)?;
                 nearest.retain(|proposal| proposal.values != settings.values());
-                return Ok(Some(Tuning { before, proposals, conflict: Some(why), nearest }));
+                let conflict = Conflict {
+                    reason,
+                    settings: Settings::clone(settings),
+                    goals: self.goals.clone(),
+                    margin: before.margin,
+                };
+                return Ok(Some(Tuning { before, proposals, conflict: Some(conflict), nearest }));
             }
         }
         Ok(Some(Tuning { before, proposals, conflict: None, nearest: Vec::new() }))

@@ -35,7 +35,7 @@ impl Setting {
 }
 
 /// The settings of a configuration.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
     document: Document,
     pub(crate) configuration: Configuration,

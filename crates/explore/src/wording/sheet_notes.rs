@@ -5,10 +5,11 @@ use document::text::{drift, join_words, length, offset, rounded_length};
 use document::{LockKey, Owner, Path};
 
 use crate::kit::claim::LeftOut;
-use crate::questions::tolerances::{Configuration, FAILOVER, Figure, Limit, Steady, Tolerance, Tolerances};
+use crate::questions::tolerances::{
+    Configuration, FAILOVER, Figure, Limit, Tolerance, Tolerances, WithoutFault,
+};
 
-const NOT_EXCLUSIVE: &str = "Both workers hold the lock at once, even without a fault.";
-const NOT_KEPT: &str = "The holder loses the lock even without a fault.";
+pub(super) const NOT_EXCLUSIVE: &str = "Both workers hold the lock at once, even without a fault.";
 const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";
 const UNSAFE_VARIANT: &str = "Data is at risk even without a fault if the workers start at other times, or have more \
@@ -26,58 +27,53 @@ const HEALTH_CHECK: &str = "The check serfHealth ends the session of a host that
 
 impl Tolerances {
     /// Returns the [notes](Self::notes) without which the figures would look safer than they are.
-    pub fn warnings(&self) -> impl Iterator<Item = &String> {
-        const WARNINGS: [&str; 4] = [NOT_EXCLUSIVE, NOT_KEPT, UNSAFE_VARIANT, PACKET_LOSS];
-        self.notes.iter().filter(|note| WARNINGS.contains(&note.as_str()))
+    pub fn warnings(&self) -> impl Iterator<Item = &'static str> {
+        let of_loss = self.configuration.loses_packets().then_some(PACKET_LOSS);
+        self.without_fault.map(WithoutFault::text).into_iter().chain(of_loss)
+    }
+
+    /// Returns the assumptions behind the figures, the most important ones first.
+    pub fn notes(&self) -> Vec<String> {
+        let (configuration, figures) = (&*self.configuration, &self.figures[..]);
+        let mut notes = Vec::from_iter(self.without_fault.map(|harm| harm.text().to_owned()));
+        notes
+            .extend(figures.iter().any(Tolerance::needs_no_fault).then(|| risk_without_fault(configuration)));
+        notes.extend(configuration.scenario.warning_of_import());
+        let advice = configuration.scenario.advice_of_log();
+        notes.extend(advice.map(|advice| format!("For the cause in the log: {advice}")));
+        notes.extend(imported(configuration));
+        notes.extend(configuration.loses_packets().then(|| PACKET_LOSS.to_owned()));
+        let clocks = join_words(&configuration.wrong_clocks().map(clock).collect::<Vec<_>>(), "and");
+        notes.extend((!clocks.is_empty()).then(|| format!("The values include {clocks}, for this holder.")));
+        notes.extend(settings(configuration));
+        notes.extend(defaults_of_model(configuration, figures));
+        notes.extend(needs_handler(configuration, figures).then(|| HANDLER.to_owned()));
+        notes.extend(parties(configuration));
+        notes.extend(faults(configuration, figures));
+        notes
     }
 }
 
-/// Returns the notes for some figures, the most important ones first.
-pub(crate) fn notes(
-    configuration: &Configuration,
-    steady: &Steady,
-    figures: &[Tolerance],
-    has_unsafe_variant: bool,
-) -> Vec<String> {
-    let mut notes = without_fault(configuration, steady, figures);
-    if has_unsafe_variant && notes.is_empty() {
-        notes.push(UNSAFE_VARIANT.to_owned());
+impl WithoutFault {
+    const fn text(self) -> &'static str {
+        match self {
+            Self::NotExclusive => NOT_EXCLUSIVE,
+            Self::NotKept => "The holder loses the lock even without a fault.",
+            Self::UnsafeVariant => UNSAFE_VARIANT,
+        }
     }
-    notes.extend(configuration.scenario.warning_of_import());
-    let advice = configuration.scenario.advice_of_log();
-    notes.extend(advice.map(|advice| format!("For the cause in the log: {advice}")));
-    notes.extend(imported(configuration));
-    notes.extend(configuration.loses_packets().then(|| PACKET_LOSS.to_owned()));
-    let clocks = join_words(&configuration.wrong_clocks().map(clock).collect::<Vec<_>>(), "and");
-    notes.extend((!clocks.is_empty()).then(|| format!("The values include {clocks}, for this holder.")));
-    notes.extend(settings(configuration));
-    notes.extend(defaults_of_model(configuration, figures));
-    notes.extend(needs_handler(configuration, figures).then(|| HANDLER.to_owned()));
-    notes.extend(parties(configuration));
-    notes.extend(faults(configuration, figures));
-    notes
 }
 
-/// Names the harm that needs no fault.
-fn without_fault(configuration: &Configuration, steady: &Steady, figures: &[Tolerance]) -> Vec<String> {
-    let mut notes = Vec::new();
-    if !steady.is_exclusive || (steady.overlaps && configuration.renews()) {
-        notes.push(NOT_EXCLUSIVE.to_owned());
-    } else if !steady.is_kept && configuration.renews() {
-        notes.push(NOT_KEPT.to_owned());
+fn risk_without_fault(configuration: &Configuration) -> String {
+    match configuration.unrenewed_job().zip(configuration.lease()) {
+        Some((job, lease)) if job >= lease => format!(
+            "Data is at risk even without a fault: the job of {} takes {}, and nobody renews its lease of {}.",
+            configuration.holder.name,
+            rounded_length(job),
+            length(lease)
+        ),
+        _ => "Data is at risk even without a fault. The run of each such value shows how.".to_owned(),
     }
-    if figures.iter().any(Tolerance::needs_no_fault) {
-        notes.push(match configuration.unrenewed_job().zip(configuration.lease()) {
-            Some((job, lease)) if job >= lease => format!(
-                "Data is at risk even without a fault: the job of {} takes {}, and nobody renews its lease of {}.",
-                configuration.holder.name,
-                rounded_length(job),
-                length(lease)
-            ),
-            _ => "Data is at risk even without a fault. The run of each such value shows how.".to_owned(),
-        });
-    }
-    notes
 }
 
 /// Names the settings that an import has assumed.

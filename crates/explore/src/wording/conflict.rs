@@ -1,24 +1,32 @@
-//! The text of [`Tuning::conflict`](super::Tuning::conflict).
+//! The reason for which no settings meet the goals, in words.
+
+use std::fmt;
 
 use document::lint::Finding;
 use document::text::{join_words, length, rounded_length};
 use document::{Path, WorkerKey};
 use kernel::Span;
 
-use super::conditions::{Breach, Floor};
+use super::sheet_notes::NOT_EXCLUSIVE;
 use crate::kit::claim::Extent;
 use crate::questions::tolerances::{Figure, Margin, Tolerance};
-use crate::questions::tune::{Goals, Settings};
+use crate::questions::tune::conditions::{Breach, Floor};
+use crate::questions::tune::{Conflict, Reason};
 
-/// Words the reasons for which no settings meet the goals.
-pub(crate) struct Reasons<'a> {
-    pub(crate) settings: &'a Settings,
-    pub(crate) goals: &'a Goals,
-    /// Margin of the current settings.
-    pub(crate) margin: Option<Margin>,
+impl fmt::Display for Conflict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&match &self.reason {
+            Reason::LessSafe { values, breach, is_late } => self.exclusion(values, breach, *is_late),
+            Reason::Slow { values, takeover, floors } => self.slow(values, *takeover, floors),
+            Reason::Lacks(figure) => self.lacks(*figure).to_owned(),
+            Reason::HoldLimit(most) => self.hold_limit(*most),
+            Reason::Unknown { longest } => self.unknown(longest),
+            Reason::OutOfReach { longest, missed } => self.out_of_reach(longest, missed),
+        })
+    }
 }
 
-impl Reasons<'_> {
+impl Conflict {
     /// Returns values under their names: "ttl = 30 s, loop_wait = 10 s and retry_timeout = 10 s".
     fn named(&self, values: &[Span]) -> String {
         let named = self.settings.list().iter().zip(values);
@@ -27,7 +35,7 @@ impl Reasons<'_> {
     }
 
     /// Describes settings that survive the faults, but are less safe. With `is_late`, their takeover misses the goal, too.
-    pub(crate) fn exclusion(&self, values: &[Span], breach: &Breach, is_late: bool) -> String {
+    fn exclusion(&self, values: &[Span], breach: &Breach, is_late: bool) -> String {
         let first = format!("With {}, {}", self.named(values), breach_text(breach));
         match self.goals.takeover {
             Some(goal) if is_late => {
@@ -65,7 +73,7 @@ impl Reasons<'_> {
     }
 
     /// Describes the takeover with the shortest settings that survive, and why no shorter ones are offered.
-    pub(crate) fn slow(&self, values: &[Span], takeover: Option<Span>, floors: &[Floor]) -> String {
+    fn slow(&self, values: &[Span], takeover: Option<Span>, floors: &[Floor]) -> String {
         let floors = floors.iter().map(|floor| self.floor(floor)).reduce(|all, next| format!("{all} {next}"));
         let (configuration, named, faults) =
             (&self.settings.configuration, self.named(values), self.goals.survival_text());
@@ -85,17 +93,17 @@ impl Reasons<'_> {
         sentences([Some(first), floors, runs, goal])
     }
 
-    pub(crate) fn lacks(&self, figure: Figure) -> &'static str {
+    fn lacks(&self, figure: Figure) -> &'static str {
         match (figure, self.settings.configuration.renews()) {
             (Figure::Job, true) => "The client renews its lease without a limit, so a job can take any time.",
             (_, false) => {
                 "The client does not renew its lease. Only the length of its job counts: use `job`."
             }
-            (_, true) => "Both workers hold the lock at once, even without a fault.",
+            (_, true) => NOT_EXCLUSIVE,
         }
     }
 
-    pub(crate) fn hold_limit(&self, most: Span) -> String {
+    fn hold_limit(&self, most: Span) -> String {
         let all = self.settings.configuration.client().settings();
         let is_limit = |key| Path::of_setting(key, "").is(WorkerKey::RENEW_MAX_DURATION);
         let own = all.iter().find(|known| is_limit(known.setting.key));
@@ -103,13 +111,13 @@ impl Reasons<'_> {
         format!("The client stops renewing after {}: raise `{name}`.", length(most))
     }
 
-    pub(crate) fn unknown(&self, longest: &[Span]) -> String {
+    fn unknown(&self, longest: &[Span]) -> String {
         let (faults, named) = (self.goals.survival_text(), self.named(longest));
         format!("It is unknown which settings survive {faults}: {named} could not be simulated.")
     }
 
     /// Describes the figures that even the longest settings miss.
-    pub(crate) fn out_of_reach(&self, longest: &[Span], missed: &[&Tolerance]) -> String {
+    fn out_of_reach(&self, longest: &[Span], missed: &[Tolerance]) -> String {
         let first =
             format!("No settings up to {} survive {}.", self.named(longest), self.goals.survival_text());
         let lease = self.settings.list()[0].of_product;
@@ -123,8 +131,7 @@ impl Reasons<'_> {
                  `worker.{holder}.{key}` to your client's value."
             )
         });
-        let reaches =
-            |known: &&Tolerance| format!("`{}` reaches {}", known.figure.name(), known.value_text());
+        let reaches = |known: &Tolerance| format!("`{}` reaches {}", known.figure.name(), known.value_text());
         let reached = missed.iter().map(reaches).reduce(|all, next| format!("{all}, {next}"));
         sentences([Some(first), limit, assumed, reached.map(|all| all + ".")])
     }
