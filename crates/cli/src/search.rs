@@ -86,10 +86,8 @@ fn describe(out: &mut Styled, scenario: &Scenario, found: &Counterexample) -> Re
     }
     let shown = found.document.scenario()?;
     let headline = explore::examined(&simulate(&shown));
-    let other =
-        if headline.sentence == headline.availability { headline.data } else { headline.availability };
     out.paint(headline.tone, &paragraph(&headline.sentence));
-    for sentence in [headline.because, other].iter().filter(|text| !text.is_empty()) {
+    for sentence in [&headline.because, headline.second()].into_iter().filter(|text| !text.is_empty()) {
         out.push(&paragraph(sentence));
     }
     if shown.duration != scenario.duration {

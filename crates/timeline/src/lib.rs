@@ -37,7 +37,7 @@ pub use model::{
     Marker, MessageArrow, Options, PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene,
     SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption,
     colour_style, cone, describe, describe_receipts, in_flight, lock_caption, messages, role_caption,
-    round_step, subjects, text_width, tone_style,
+    round_step, text_width, tone_style,
 };
 pub use pointer::{
     BlockPart, Edit, FaultDrag, Hit, SkewDrag, TimingDrag, bar_tip, clock_readings, duration, protocol_tip,

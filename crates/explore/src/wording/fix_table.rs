@@ -283,7 +283,7 @@ impl FixCell {
             Mark::Damage if self.replaces_own_value() => {
                 format!("damage: a worker's late write replaces its newer one {when}")
             }
-            Mark::Damage if damage != mark.text() => format!("damage: {damage} {when}"),
+            Mark::Damage if !fixes.has_store() => format!("damage: {damage} {when}"),
             Mark::GrantedTwice if self.loses_grant() => {
                 format!("no damage, but the service loses a grant {when}")
             }

@@ -16,7 +16,7 @@ use crate::questions::fixes::{Cost, Examined, FailedRun, Fix, Fixes, Origin};
 pub(super) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
 
 impl Fixes {
-    fn has_store(&self) -> bool {
+    pub(super) fn has_store(&self) -> bool {
         self.written.is_none_or(|run| run.assessment.data != Data::NotModelled)
     }
 

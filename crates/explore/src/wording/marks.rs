@@ -42,7 +42,11 @@ impl CellText {
 
     /// Returns the word after the sign; may be empty.
     pub fn word(&self) -> &'static str {
-        if self.is_new && self.mark == Mark::Damage { "new" } else { self.mark.word() }
+        if self.is_new_damage() { "new" } else { self.mark.word() }
+    }
+
+    fn is_new_damage(&self) -> bool {
+        self.is_new && self.mark == Mark::Damage
     }
 
     /// Explains the marks of these cells, one entry for each: "✓ none found".
@@ -52,7 +56,7 @@ impl CellText {
         for mark in Mark::ALL.into_iter().rev().filter(|mark| cells.iter().any(|cell| cell.mark == *mark)) {
             let word = if mark.word().is_empty() { String::new() } else { format!("{}: ", mark.word()) };
             legend.push(format!("{} {word}{}", mark.sign(), mark.text()));
-            if cells.iter().any(|cell| cell.mark == mark && cell.word() != mark.word()) {
+            if cells.iter().any(|cell| cell.mark == mark && cell.is_new_damage()) {
                 legend.push(format!("{} new: damage only with this remedy", mark.sign()));
             }
         }

@@ -205,7 +205,52 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
 }
 
 /// The result of a repeat about which there is nothing else to say.
-pub(super) const REPEATED: &str = "repeated write accepted";
+/// The most important fact about a write that a store has accepted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Accepted {
+    AfterMarker,
+    Retry,
+    Stale,
+    Unlocked,
+    ReplacesOwnValue,
+    Repeated,
+    Overwrites,
+    Plain,
+}
+
+impl Accepted {
+    /// Returns `None` for a rejected write.
+    pub(super) fn of(scene: &Scene<'_>, write: &Write) -> Option<Self> {
+        if !write.accepted {
+            return None;
+        }
+        let is_overwrite = |mark: &FocusMark| {
+            let MarkSubject::Write(index, WriteRole::Overwrite) = mark.subject else { return false };
+            scene.facts.writes[index].record == write.record
+        };
+        let sets_marker =
+            |mark: &FocusMark| matches!(mark.subject, MarkSubject::Write(_, WriteRole::SetsMarker));
+        let follows_marker =
+            scene.facts.expired_before(write).is_some() && scene.marks().iter().any(sets_marker);
+        Some(if follows_marker && !write.stale && !write.unlocked {
+            Self::AfterMarker
+        } else if is_retry(scene, write) {
+            Self::Retry
+        } else if write.stale {
+            Self::Stale
+        } else if write.unlocked {
+            Self::Unlocked
+        } else if scene.facts.overwrites_own_value(write, scene.topology) {
+            Self::ReplacesOwnValue
+        } else if write.duplicates > 0 {
+            Self::Repeated
+        } else if scene.marks().iter().any(is_overwrite) {
+            Self::Overwrites
+        } else {
+            Self::Plain
+        })
+    }
+}
 
 /// Returns true if a write repeats its effects because the answer to its first attempt did not come in time.
 pub(super) fn is_retry(scene: &Scene<'_>, write: &Write) -> bool {
@@ -217,44 +262,34 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
     let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
     let refusal = scene.terms.store(write.store).map_or("", |store| store.words.refusal);
     let number = |token| scene.terms.token(token);
-    let is_overwrite = |mark: &FocusMark| {
-        let MarkSubject::Write(index, WriteRole::Overwrite) = mark.subject else { return false };
-        scene.facts.writes[index].record == write.record
-    };
-    let sets_marker = |mark: &FocusMark| matches!(mark.subject, MarkSubject::Write(_, WriteRole::SetsMarker));
-    let follows_marker = scene.facts.expired_before(write).is_some() && scene.marks().iter().any(sets_marker);
-    match (write.accepted, write.token, write.fence) {
-        (false, Some(token), Some(fence)) if token < fence => {
+    match (Accepted::of(scene, write), write.token, write.fence) {
+        (None, Some(token), Some(fence)) if token < fence => {
             format!("{} < {}, rejected", number(token), number(fence))
         }
-        (false, Some(token), Some(fence)) if token == fence => format!("{0} = {0}, rejected", number(token)),
-        (false, ..)
+        (None, Some(token), Some(fence)) if token == fence => format!("{0} = {0}, rejected", number(token)),
+        (None, ..)
             if write.kind == WriteKind::Requeue || (check == Check::Token && write.token.is_some()) =>
         {
             "rejected".to_owned()
         }
-        (false, ..) if scene.topology.journal_of(write.store).is_some() => {
+        (None, ..) if scene.topology.journal_of(write.store).is_some() => {
             "old epoch: a majority rejected".to_owned()
         }
-        (false, ..) => format!("{refusal}, rejected"),
-        (true, ..) if follows_marker && !write.stale && !write.unlocked => {
-            "marker expired: duplicate".to_owned()
-        }
-        (true, ..) if is_retry(scene, write) => "retry after a timeout accepted".to_owned(),
-        (true, Some(token), Some(fence)) if write.stale && token == fence => {
+        (None, ..) => format!("{refusal}, rejected"),
+        (Some(Accepted::AfterMarker), ..) => "marker expired: duplicate".to_owned(),
+        (Some(Accepted::Retry), ..) => "retry after a timeout accepted".to_owned(),
+        (Some(Accepted::Stale), Some(token), Some(fence)) if token == fence => {
             "stale, but not below the fence: accepted".to_owned()
         }
-        (true, ..) if write.stale && check == Check::Epoch => {
+        (Some(Accepted::Stale), ..) if check == Check::Epoch => {
             "knows no newer epoch: stale write accepted".to_owned()
         }
-        (true, ..) if write.stale => "stale write accepted".to_owned(),
-        (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
-        (true, ..) if scene.facts.overwrites_own_value(write, scene.topology) => {
-            "replaces its own newer value".to_owned()
-        }
-        (true, ..) if write.duplicates > 0 => REPEATED.to_owned(),
-        (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
-        (true, ..) => "accepted".to_owned(),
+        (Some(Accepted::Stale), ..) => "stale write accepted".to_owned(),
+        (Some(Accepted::Unlocked), ..) => "accepted without the lock".to_owned(),
+        (Some(Accepted::ReplacesOwnValue), ..) => "replaces its own newer value".to_owned(),
+        (Some(Accepted::Repeated), ..) => "repeated write accepted".to_owned(),
+        (Some(Accepted::Overwrites), ..) => "overwrites an unread update".to_owned(),
+        (Some(Accepted::Plain), ..) => "accepted".to_owned(),
     }
 }
 

@@ -6,7 +6,7 @@ use scenario::focus::{MarkSubject, WriteRole};
 use scenario::terms::Check;
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::stores::{REPEATED, StoreLane, is_retry, verdict};
+use crate::build::stores::{Accepted, StoreLane, is_retry, verdict};
 use crate::model::labels::plate;
 use crate::model::{Captions, Detail, LabelStyle, Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
 use crate::placement::{DISPLACES_ARROWS, HALF_LINE, LOWEST_PRIORITY, LabelRequest};
@@ -253,7 +253,10 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>) -> bool {
         let write = &builder.scene.facts.writes[nth];
         long = verdict(builder.scene, write);
         // The red receipt says that.
-        if long == REPEATED && arrow.store.terms.adds_effects() && builder.scene.detail != Detail::All {
+        if Accepted::of(builder.scene, write) == Some(Accepted::Repeated)
+            && arrow.store.terms.adds_effects()
+            && builder.scene.detail != Detail::All
+        {
             return true;
         }
         if is_retry(builder.scene, write) {

@@ -53,6 +53,6 @@ pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;
 pub use self::servers::{Role, RoleBar};
 pub use self::text::describe;
-pub use self::tone_style::{ToneStyle, colour_style, subjects, tone_style};
+pub use self::tone_style::{ToneStyle, colour_style, tone_style};
 pub use self::view::View;
 pub use self::wait::WaitBar;

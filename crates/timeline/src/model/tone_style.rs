@@ -1,6 +1,6 @@
 //! Colours, icon and labels of a verdict on the page.
 
-use scenario::{Colour, Headline, Tone};
+use scenario::{Colour, Tone};
 
 /// CSS class, label and icon of a verdict's tone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -31,16 +31,4 @@ pub fn colour_style(colour: Colour) -> ToneStyle {
         Colour::Green => ToneStyle { word: "Write stopped:", ..tone_style(Tone::Good) },
         _ => tone_style(Tone::Plain),
     }
-}
-
-/// Returns the labels of a verdict's first and second line. A line without text has no label, nor has a
-/// sentence about something else, such as the latest event.
-pub fn subjects(headline: &Headline) -> (&'static str, &'static str) {
-    let subject = |line: &str| match line {
-        "" => "",
-        line if line == headline.data => "Data",
-        line if line == headline.availability => "Availability",
-        _ => "",
-    };
-    (subject(&headline.sentence), subject(headline.second()))
 }
