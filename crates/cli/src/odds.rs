@@ -55,7 +55,7 @@ pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
 
 /// Returns the fault whose start or length varies.
 fn fault_of(vary: &Vary) -> Result<String> {
-    let fault = Path::parse(&vary.path).name_of(Owner::Fault).map(str::to_owned);
+    let fault = vary.path.name_of(Owner::Fault).map(str::to_owned);
     let Some(fault) = fault else { bail!("--lengths: vary the start of a fault, not {}", vary.path) };
     Ok(fault)
 }

@@ -23,7 +23,7 @@ pub fn moved_end(run: &Run, id: &str, micros: i64) -> Result<Vec<Edit>, &'static
         if moved == length.as_micros() {
             return Ok(Vec::new());
         }
-        return Ok(vec![(Path::fault(id, FaultKey::FOR).into(), duration(moved))]);
+        return Ok(vec![(Path::fault(id, FaultKey::FOR), duration(moved))]);
     }
     if micros > 0 {
         return Err("This fault already lasts to the end.");

@@ -129,20 +129,20 @@ impl Control {
     pub(crate) fn parse(text: &str, document: &Document, scenario: &Scenario) -> Result<Self, String> {
         let Some((path, values)) = text.trim().split_once('=') else {
             return match text.trim() {
-                "none" => Ok(Self::new("", Values::Choice(vec![named("", "")]), scenario)),
+                "none" => Ok(Self::new(Path::default(), Values::Choice(vec![named("", "")]), scenario)),
                 "fence" => {
-                    let path = document.fence_switch().ok_or_else(|| no_fence(document, scenario))?.path;
+                    let path = document.fence_switch().ok_or_else(|| no_fence(document, scenario))?.target();
                     let (off, on) = (FenceSwitch::Off.kind().name(), FenceSwitch::On.kind().name());
-                    Ok(Self { label: "Fence".to_owned(), ..Self::switch(&path, off, on, scenario) })
+                    Ok(Self { label: "Fence".to_owned(), ..Self::switch(path, off, on, scenario) })
                 }
                 _ => {
                     Err(format!("expected PATH=FROM..TO, PATH=ONE,OTHER, `fence` or `none`, found {text:?}"))
                 }
             };
         };
-        let path = path.trim();
+        let path = Path::parse(path.trim());
         if let Some((from, to)) = values.split_once("..") {
-            let (unit, own) = unit_at(&Path::parse(path), document, scenario)?;
+            let (unit, own) = unit_at(&path, document, scenario)?;
             let range = Range { unit, from: unit.parse(from)?, to: unit.parse(to)? };
             if range.from >= range.to {
                 return Err(format!("the range {values} must end after its start"));
@@ -161,13 +161,12 @@ impl Control {
         Ok(Self::new(path, Values::Choice(choices.collect()), scenario))
     }
 
-    fn new(path: &str, values: Values, scenario: &Scenario) -> Self {
-        let path = Path::parse(path);
+    fn new(path: Path, values: Values, scenario: &Scenario) -> Self {
         let label = label(scenario, &path);
         Self { path, values, label, own: None, is_switch: false, left_out: None }
     }
 
-    fn switch(path: &str, off: &str, on: &str, scenario: &Scenario) -> Self {
+    fn switch(path: Path, off: &str, on: &str, scenario: &Scenario) -> Self {
         let values = Values::Choice(vec![named(off, "off"), named(on, "on")]);
         Self { is_switch: true, ..Self::new(path, values, scenario) }
     }

@@ -53,7 +53,7 @@ impl Changes {
         let stage = match figure.control.values {
             Values::Range(Range { unit: Unit::Duration, from, to }) => {
                 let [from, to] = [from, to].map(|millis| Dur(Span::from_millis(millis as u64)));
-                let vary = Vary::new(&figure.control.path, DurRange { from, to })?;
+                let vary = Vary::new(figure.control.path.clone(), DurRange { from, to })?;
                 let search =
                     StripSearch::new(&figure.document, &vary).map_err(|problems| problems.to_string())?;
                 Stage::Strip(Box::new(search.with_budget(STEPS_MAX)))

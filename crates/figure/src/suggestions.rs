@@ -94,14 +94,14 @@ fn start_of(scenario: &Scenario, fault: &Fault) -> String {
 }
 
 /// Returns the control from no jump or offset to twice this one.
-fn shift(path: &str, micros: i64) -> String {
+fn shift(path: &Path, micros: i64) -> String {
     range(path, Unit::Jump, micros.min(0) * 2 / 1_000, micros.max(0) * 2 / 1_000)
 }
 
-fn drift(path: &str, ppm: i32) -> String {
+fn drift(path: &Path, ppm: i32) -> String {
     format!("{path}=-90%..{}", ppm.max(1_000_000))
 }
 
-fn range(path: &str, unit: Unit, from: i64, to: i64) -> String {
+fn range(path: &Path, unit: Unit, from: i64, to: i64) -> String {
     format!("{path}={}..{}", unit.value(from).written, unit.value(to).written)
 }

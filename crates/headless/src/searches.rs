@@ -1,7 +1,7 @@
 //! Searches over many runs of a document.
 
 use document::model::FaultKind;
-use document::{Document, Problem, hint};
+use document::{Document, Path, Problem, hint};
 use explore::{FixSearch, OddsSearch, SearchOptions, Vary, report};
 use scenario::link::Link;
 use serde_json::{Map, Value};
@@ -116,7 +116,7 @@ fn ranges(text: &str) -> Result<Vec<Vary>, Problem> {
         .map_err(|_| problem("vary", "expected an object such as { \"fault.a-pause.at\": \"0s..60s\" }"))?;
     let vary = ranges.iter().map(|(path, range)| {
         let range = range.as_str().ok_or("expected a range of durations such as \"0s..60s\"".to_owned());
-        let vary = range.and_then(|range| Vary::new(path, range.parse()?));
+        let vary = range.and_then(|range| Vary::new(Path::parse(path), range.parse()?));
         vary.map_err(|why| problem(&format!("vary.{path}"), why))
     });
     vary.collect()

@@ -1,5 +1,6 @@
 //! The assumptions of a good result, each with a button that shows the run without it.
 
+use document::Path;
 use leptos::prelude::*;
 
 use crate::state::conclusion::Conclusion;
@@ -29,6 +30,7 @@ pub(super) fn AssumptionList() -> impl IntoView {
         }
     });
     let row = move |AssumptionRow { sentence, otherwise, edits }| {
+        let edits: Vec<_> = edits.into_iter().map(|(path, value)| (Path::parse(&path), value)).collect();
         let try_without = move |_| {
             session.commit(&edits);
             session.fit();

@@ -35,7 +35,7 @@ pub(crate) fn FenceSwitch(
             let turns_on = !untrack(is_on);
             session.commit_change(&|document| PlaygroundGoal::switch_fence(document, turns_on));
         } else {
-            session.switch(&switch.path, &switch.value);
+            session.switch(&switch.target(), &switch.value);
         }
         playback.replay_write();
     };

@@ -67,14 +67,13 @@ pub(super) fn Fields(table: Memo<Path>, #[prop(into)] keys: Signal<Vec<&'static 
 
 /// A field for each of these paths, for use outside Setup. A field is left out while the document does not allow its value.
 #[component]
-pub(super) fn SettingFields(paths: Vec<String>) -> impl IntoView {
+pub(super) fn SettingFields(paths: Vec<Path>) -> impl IntoView {
     view! { <div class="form settings">{paths.into_iter().map(|path| view! { <SettingField path /> }).collect_view()}</div> }
 }
 
 #[component]
-fn SettingField(path: String) -> impl IntoView {
+fn SettingField(path: Path) -> impl IntoView {
     let session = Session::from_context();
-    let path = Path::parse(&path);
     let (table, key) = path.table_and_key();
     let key = key.to_owned();
     // `store.billing.kind` is "billing: kind".
@@ -84,7 +83,7 @@ fn SettingField(path: String) -> impl IntoView {
         _ => plain_label(&path),
     };
     let is_kind = key == "kind";
-    let path = Memo::new(move |_| path.to_string());
+    let path = Memo::new(move |_| path.clone());
     let options = Memo::new(move |_| {
         session.kinds.depend();
         let checked = session.document.get_untracked();
@@ -103,7 +102,7 @@ fn SettingField(path: String) -> impl IntoView {
         <label class="field" hidden=move || options.read().is_none()>
             <span>{name}</span>
             <Only when=move || listed.read().is_empty() fallback=move || view! { <ValueList path options=listed /> }>
-                <ValueInput path attr:data-path=path attr:placeholder="not set" />
+                <ValueInput path attr:data-path=as_text(path) attr:placeholder="not set" />
             </Only>
         </label>
     }
@@ -117,7 +116,7 @@ fn kinds_at(document: &Document, table: &Path) -> Vec<&'static str> {
 #[component]
 fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
     let session = Session::from_context();
-    let path = Memo::new(move |_| String::from(table.read().join(key)));
+    let path = Memo::new(move |_| table.read().join(key));
     let text = Memo::new(move |_| {
         session.kinds.depend();
         KeyText::of(&session.document.read_untracked(), &table.read(), key)
@@ -129,7 +128,7 @@ fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
         <label class="field">
             <span>{label}<small>{move || text.read().about.clone()}</small></span>
             <Only when=move || text.read().choices.is_empty() fallback=move || view! { <ValueList path options /> }>
-                <ValueInput path attr:data-path=path attr:placeholder=default />
+                <ValueInput path attr:data-path=as_text(path) attr:placeholder=default />
             </Only>
         </label>
     }
@@ -138,7 +137,7 @@ fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
 /// A text field for the value at a path. A change applies on Enter, or when the field loses the focus.
 #[component]
 pub(super) fn ValueInput(
-    path: Memo<String>,
+    path: Memo<Path>,
     /// Text to show instead of the document's.
     #[prop(optional)]
     shown: Option<Memo<String>>,
@@ -172,13 +171,18 @@ pub(super) fn TextInput(
 
 /// A list for the value at a path.
 #[component]
-pub(super) fn ValueList(path: Memo<String>, options: Memo<Vec<(String, String)>>) -> impl IntoView {
+pub(super) fn ValueList(path: Memo<Path>, options: Memo<Vec<(String, String)>>) -> impl IntoView {
     let session = Session::from_context();
     let choose = move |value: String| _ = session.set_or_reset(&path.get_untracked(), &value);
-    view! { <Options options chosen=value_at(session, path) on_choose=choose attr:data-path=path /> }
+    view! { <Options options chosen=value_at(session, path) on_choose=choose attr:data-path=as_text(path) /> }
 }
 
-fn value_at(session: Session, path: Memo<String>) -> Memo<String> {
+/// Returns the value of an attribute with this path.
+pub(super) fn as_text(path: Memo<Path>) -> Signal<String> {
+    Signal::derive(move || path.read().to_string())
+}
+
+fn value_at(session: Session, path: Memo<Path>) -> Memo<String> {
     Memo::new(move |_| session.document.read().document.get(&path.read()).unwrap_or_default())
 }
 

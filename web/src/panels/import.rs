@@ -8,7 +8,7 @@ use leptos::ev::{Event, SubmitEvent};
 use leptos::prelude::*;
 use web_sys::HtmlInputElement;
 
-use crate::panels::field::ValueInput;
+use crate::panels::field::{ValueInput, as_text};
 use crate::state::importer::{Failure, Importer};
 use crate::state::labels::{label, owner_label};
 use crate::state::sentences::in_page_words;
@@ -133,8 +133,8 @@ fn field(ValidDocument { document, scenario, .. }: &ValidDocument, path: Path) -
     let value = document.get(&path).unwrap_or_default();
     let is_duration = value.parse::<document::Dur>().is_ok() && value.ends_with(char::is_alphabetic);
     let normalize = if is_duration { normalize_duration } else { |text: &str| text.trim().to_owned() };
-    let path = Memo::new(move |_| path.to_string());
-    view! { <label class="field"><span>{name}</span><ValueInput path normalize attr:data-path=path attr:hidden=is_list /></label> }
+    let path = Memo::new(move |_| path.clone());
+    view! { <label class="field"><span>{name}</span><ValueInput path normalize attr:data-path=as_text(path) attr:hidden=is_list /></label> }
 }
 
 #[component]

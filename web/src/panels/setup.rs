@@ -159,7 +159,7 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
         <fieldset class="form" data-section=move || table.read().to_string()>
             <legend>{move || section.read().title.clone()}</legend>
             <Only when=move || kinds.read().is_some()>
-                <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| String::from(table.read().join("kind"))) options /></label>
+                <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| table.read().join("kind")) options /></label>
                 <p class="hint about-kind">{move || kinds.get().map(|(_, about)| about)}</p>
             </Only>
             <Only when=move || table.read().owner() == Owner::Lock><Servers /></Only>

@@ -1,5 +1,7 @@
 //! The tab Why: the steps, the variants, the workers' programs and the description; on request the whole verdict and its causes.
 
+use document::Path;
+use document::ScenarioKey;
 use document::text::count;
 use leptos::prelude::*;
 use scenario::why::{self, Link};
@@ -52,7 +54,7 @@ fn About() -> impl IntoView {
     view! {
         <details class="about more" open=move || session.choice.read().story.is_empty()>
             <summary>"About this scenario"</summary>
-            <h2><EditableText label="Title" value=title kind=Editable::Line apply=move |text: String| session.set_or_reset("title", &text) /></h2>
+            <h2><EditableText label="Title" value=title kind=Editable::Line apply=move |text: String| session.set_or_reset(&Path::scenario(ScenarioKey::TITLE), &text) /></h2>
             <p class="hint">
                 <b hidden=move || !is_outdated()>"Before your edits: "</b>
                 <EditableText label="Description" value=description kind=Editable::Lines

@@ -1,6 +1,6 @@
 //! Results of other runs than the open one. They begin when the document has not changed for a moment.
 
-use document::Document;
+use document::{Document, Path, ScenarioKey};
 use explore::{LongerRun, OtherFaultSearch, Safety, SafetySearch, final_headline, with_safety};
 use leptos::prelude::*;
 use scenario::{Headline, Run};
@@ -102,7 +102,8 @@ impl Conclusion {
         let run = self.session.run.get_untracked();
         let longer = is_short(&run).then(|| LongerRun::of(&run)).flatten();
         let duration = longer.map_or(run.scenario.duration.0.times(2), |longer| longer.duration);
-        self.session.commit(&[("duration".to_owned(), timeline::duration(duration.as_micros()))]);
+        self.session
+            .commit(&[(Path::scenario(ScenarioKey::DURATION), timeline::duration(duration.as_micros()))]);
         self.session.fit();
     }
 

@@ -19,12 +19,12 @@ pub(crate) fn has_free_start(fault: &Fault) -> bool {
 }
 
 /// Returns the path of a fault's start time.
-pub(crate) fn start_of(fault: &str) -> String {
-    Path::fault(fault, FaultKey::AT).into()
+pub(crate) fn start_of(fault: &str) -> Path {
+    Path::fault(fault, FaultKey::AT)
 }
 
-fn point_of(fault: &str) -> String {
-    Path::fault(fault, FaultKey::POINT).into()
+fn point_of(fault: &str) -> Path {
+    Path::fault(fault, FaultKey::POINT)
 }
 
 #[derive(Clone, Copy)]
@@ -37,7 +37,7 @@ pub(crate) struct Outcomes {
 
 impl Outcomes {
     /// `timing` is the path of the focused duration of a lease.
-    pub(crate) fn new(session: Session, zoom: Zoom, timing: Memo<Option<String>>) -> Self {
+    pub(crate) fn new(session: Session, zoom: Zoom, timing: Memo<Option<Path>>) -> Self {
         let known = StoredValue::new_local(None);
         // The axis stays during a drag, and so does the range of the band.
         let axis_end = Memo::new(move |last: Option<&Span>| match last {
@@ -57,7 +57,7 @@ impl Outcomes {
         if let Some(BandTask { question: BandQuestion::Values { path, after_checks_us, .. }, .. }) =
             &*self.task.read_untracked()
             && !after_checks_us.is_empty()
-            && let Some((_, start)) = edits.iter_mut().find(|(edited, _)| edited == path)
+            && let Some((_, start)) = edits.iter_mut().find(|(edited, _)| **edited == **path)
         {
             let step = start.parse().ok().map(|Dur(start)| start.as_micros() / kernel::STEP_MICROS);
             if let Some(exact) =
@@ -110,7 +110,7 @@ fn after_checks<'a>(
 
 fn task(
     session: Session,
-    timing: Option<String>,
+    timing: Option<Path>,
     axis_end: Span,
     known: &mut Option<AfterChecks>,
 ) -> Option<BandTask> {
@@ -122,7 +122,7 @@ fn task(
     let (duration, ttl) = (written.max(axis_end), checked.scenario.lock.ttl().0);
     let (path, to, fault) = match timing {
         // Margins and renewal intervals are shorter than the lease.
-        Some(path) if !Path::parse(&path).is(LockKey::TTL) && ttl > Span::ZERO => (path, ttl, None),
+        Some(path) if !path.is(LockKey::TTL) && ttl > Span::ZERO => (path, ttl, None),
         Some(path) => (path, duration, None),
         None => {
             let id = session.selected_fault.get()?;
@@ -144,6 +144,6 @@ fn task(
     }
     Some(BandTask {
         document: document.to_toml(),
-        question: BandQuestion::Values { path, to_us: to.as_micros(), after_checks_us },
+        question: BandQuestion::Values { path: path.into(), to_us: to.as_micros(), after_checks_us },
     })
 }

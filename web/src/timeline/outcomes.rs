@@ -1,6 +1,6 @@
 //! Shows the band of the fault or the duration that the user holds, as a track along the top of its lane.
 
-use document::Dur;
+use document::{Dur, Path};
 use explore::describe_band;
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
@@ -19,7 +19,7 @@ pub(super) const DESCRIPTION: &str = "outcomes-text";
 #[derive(Clone, PartialEq)]
 struct Place {
     /// Path of the varied duration.
-    path: String,
+    path: Path,
     row: Rect,
     axis: Axis,
 }
@@ -44,7 +44,7 @@ pub(super) fn OutcomeBand() -> impl IntoView {
             let row = area_of_fault(ctx, &id)?;
             Some(Place { path: start_of(&id), row, axis: Axis::FROM_ZERO })
         })?;
-        (found.read().all.first()?.name == place.path).then_some(place)
+        (found.read().all.first()?.name == *place.path).then_some(place)
     });
     let picture = Memo::new(move |_| {
         let Some(Place { row, axis, .. }) = place.get() else { return BandPicture::default() };

@@ -1,6 +1,7 @@
 //! Sliders for the durations of leases, for keyboards and assistive technology. The focused slider
 //! shows a handle, which can be dragged by touch.
 
+use document::Path;
 use document::model::{Client, Scenario};
 use editor::Move;
 use kernel::Span;
@@ -78,7 +79,7 @@ impl Length {
 }
 
 /// Returns the durations of leases: the path, the name and the current value of each.
-pub(crate) fn lease_durations(scenario: &Scenario) -> Vec<(String, String, Span)> {
+pub(crate) fn lease_durations(scenario: &Scenario) -> Vec<(Path, String, Span)> {
     let describe =
         |length: &Length| length.timing_drag(scenario).map(|drag| (drag.path, length.name(), drag.length));
     Length::all(scenario).iter().filter_map(describe).collect()
@@ -118,7 +119,7 @@ impl TimelineContext {
     }
 
     /// Returns the path of the focused duration.
-    pub(crate) fn timing_path(self) -> Memo<Option<String>> {
+    pub(crate) fn timing_path(self) -> Memo<Option<Path>> {
         Memo::new(move |_| Some(self.focused_duration()?.path))
     }
 
@@ -127,7 +128,7 @@ impl TimelineContext {
     }
 
     /// Shows the outcomes of the duration with this path, if the timeline has a handle for it.
-    pub(crate) fn focus_timing(self, path: Option<String>) {
+    pub(crate) fn focus_timing(self, path: Option<Path>) {
         let all = self.run.with_untracked(|run| {
             let path_of = |length: &Length| length.timing_drag(&run.scenario).map(|drag| drag.path);
             Length::all(&run.scenario).into_iter().find(|length| path.is_some() && path_of(length) == path)
@@ -221,7 +222,7 @@ fn TimingSlider(of_lease: Length) -> impl IntoView {
             class="length"
             role="slider"
             tabindex=if is_tab_stop { "0" } else { "-1" }
-            data-length=of(|timing_drag| timing_drag.path.clone())
+            data-length=of(|timing_drag| timing_drag.path.to_string())
             aria-label=name
             aria-valuemin="0"
             aria-valuemax=most

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use document::FaultKey;
 use document::Owner;
 use document::model::{Fault, Scenario};
 use document::product::Evidence;
 use document::text::{count, exact_time, join_words, length, seconds};
-use document::{FaultKey, Path};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
@@ -52,7 +52,7 @@ pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
             one(&mut out, vary, strip, odds.longest_safe.as_ref(), target(scenario, vary))
         }
         (second, rows) => {
-            let second = second.as_ref().map_or("", |second| second.path.as_str());
+            let second = second.as_ref().map_or("", |second| &second.path);
             map(&mut out, vary, second, rows);
         }
     }
@@ -68,7 +68,7 @@ pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
 
 /// Returns the process that the varied fault stops.
 fn target<'a>(scenario: &'a Scenario, vary: &Vary) -> Option<&'a str> {
-    let path = Path::parse(&vary.path);
+    let path = &vary.path;
     match scenario.fault.iter().find(|fault| Some(fault.id()) == path.name_of(Owner::Fault))? {
         Fault::Pause(pause) => Some(&pause.on),
         Fault::Suspend(suspension) => Some(&suspension.on),
@@ -186,7 +186,7 @@ fn range(interval: &Interval) -> String {
 
 /// Returns what the values of a duration are: "start times".
 fn values(vary: &Vary) -> &'static str {
-    match Path::parse(&vary.path) {
+    match &vary.path {
         path if path.is(FaultKey::AT) => "start times",
         path if path.is(FaultKey::FOR) => "lengths",
         _ => "values",

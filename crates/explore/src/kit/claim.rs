@@ -4,7 +4,7 @@
 //! `tests/tests/slow/claims` tries to refute them with plain runs.
 
 use document::text::{length, seconds};
-use document::{Document, ValueChange};
+use document::{Document, Path, ValueChange};
 use kernel::Span;
 
 use crate::kit::outcome::{Failure, Outcome};
@@ -48,7 +48,7 @@ pub enum Varied {
     /// There is one run.
     Nothing,
     /// The duration at this path.
-    Duration(String),
+    Duration(Path),
     /// The start and the length of the fault with this id. With `any_point`, also the point of a pause.
     OwnFault { id: String, any_point: bool },
     /// One fault that replaces those of the document.
@@ -149,7 +149,7 @@ pub enum Condition {
 #[non_exhaustive]
 pub enum LeftOut {
     /// The key, process or step at this path.
-    Part(String),
+    Part(Path),
     /// The value of this key is a default of the model, not of the product.
     Assumed(String),
     /// A worker that gets no answer in time sends its write again, which no lock prevents.

@@ -1,5 +1,6 @@
 //! The way in which a run differs from the scenario as written.
 
+use document::Path;
 use document::model::Fault;
 use kernel::Span;
 
@@ -21,7 +22,7 @@ pub(crate) enum Deviation {
     /// The server with this name stays down.
     ServerDown(String),
     /// The duration at this path has another value.
-    Value(String, Span),
+    Value(Path, Span),
     /// A fault starts at an instant.
     Start(Box<Fault>, Span),
     /// A fault has another start, or another delay after the event that it waits for. It can also have another length.

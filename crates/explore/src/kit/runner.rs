@@ -9,8 +9,8 @@ use std::fmt;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use document::Document;
 use document::model::Scenario;
+use document::{Document, Path};
 use scenario::{Judged, Simulation, Trial};
 
 use super::bisect::bisect;
@@ -219,7 +219,7 @@ impl Runner {
     pub(crate) fn sample(
         &mut self,
         document: &dyn Fn() -> Option<Document>,
-        path: &str,
+        path: &Path,
         step: u64,
         limits: (u64, u64),
     ) -> Step<Option<Interval>> {
@@ -233,7 +233,7 @@ impl Runner {
     pub(crate) fn shortest(
         &mut self,
         document: &dyn Fn() -> Option<Document>,
-        path: &str,
+        path: &Path,
         known: u64,
         is_sought: Sought,
     ) -> Step<u64> {

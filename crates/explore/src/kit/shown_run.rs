@@ -1,7 +1,7 @@
 //! Makes a document show a run that a search has continued past the scenario's duration, with the result that the search saw.
 
-use document::ValueChange;
 use document::model::Scenario;
+use document::{Path, ScenarioKey, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::Judged;
 
@@ -15,9 +15,9 @@ pub(crate) fn lasting_until(scenario: &Scenario, end: Span, shows_stuck_lock: bo
     if end <= scenario.duration.0 {
         return Vec::new();
     }
-    let mut changes = vec![change("duration", end)];
+    let mut changes = vec![change(&Path::scenario(ScenarioKey::DURATION), end)];
     if shows_stuck_lock && scenario.takeover_goal.is_none() {
-        changes.push(change("takeover_goal", scenario.takeover_goal()));
+        changes.push(change(&Path::scenario(ScenarioKey::TAKEOVER_GOAL), scenario.takeover_goal()));
     }
     changes
 }
@@ -95,7 +95,8 @@ mod tests {
         );
         let body = move |runner: &mut Runner, wait: &mut Option<WaitAfterWork>| {
             let ending_at = |end: Option<Span>| {
-                let duration = change("duration", end.unwrap_or(Span::from_secs(60)));
+                let duration =
+                    change(&Path::scenario(ScenarioKey::DURATION), end.unwrap_or(Span::from_secs(60)));
                 changed(&Document::parse(&text).unwrap(), &[duration])?.scenario().ok()
             };
             *wait = wait_after_work(runner, &ending_at, longest_idle)?;

@@ -10,8 +10,8 @@ use super::timed_fault::{span, steps};
 use crate::kit::outcome::Outcome;
 use crate::kit::strip::Interval;
 
-pub(crate) fn change(path: &str, value: Span) -> ValueChange {
-    ValueChange { path: path.to_owned(), value: Dur(value).to_string() }
+pub(crate) fn change(path: &Path, value: Span) -> ValueChange {
+    ValueChange::new(path.clone(), &Dur(value).to_string())
 }
 
 pub(crate) fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {
@@ -30,16 +30,16 @@ pub(crate) fn scenario_with(document: &Document, changes: &[ValueChange]) -> Opt
 }
 
 /// Returns a document with a duration set to a number of steps.
-pub(crate) fn with_step(document: &Document, path: &str, step: u64) -> Result<Document, EditError> {
+pub(crate) fn with_step(document: &Document, path: &Path, step: u64) -> Result<Document, EditError> {
     with_time(document, path, span(step))
 }
 
-pub(crate) fn with_time(document: &Document, path: &str, time: Span) -> Result<Document, EditError> {
+pub(crate) fn with_time(document: &Document, path: &Path, time: Span) -> Result<Document, EditError> {
     document.edited(&[change(path, time)])
 }
 
 /// Runs the document with a start between two steps, which stands for no other one. Also returns the number of simulation steps.
-pub(crate) fn sample_between_steps(document: &Document, path: &str, start: Span) -> (Interval, u64) {
+pub(crate) fn sample_between_steps(document: &Document, path: &Path, start: Span) -> (Interval, u64) {
     let step = steps(start);
     let (interval, cost) = observed(step, (step, step), || {
         Some(Trial::new(&scenario_with(document, &[change(path, start)])?).settle())
@@ -49,7 +49,7 @@ pub(crate) fn sample_between_steps(document: &Document, path: &str, start: Span)
 
 /// Runs the document with the duration at `path` set to a number of steps. Returns the range of steps within `limits` in
 /// which the run makes the same decisions, and the number of simulation steps.
-pub(crate) fn sample(document: &Document, path: &str, step: u64, limits: Steps) -> (Interval, u64) {
+pub(crate) fn sample(document: &Document, path: &Path, step: u64, limits: Steps) -> (Interval, u64) {
     observed(step, limits, || {
         let scenario = skip_invalid(with_step(document, path, step))?.scenario_varying(path).ok()?;
         Some(Trial::new(&scenario).settle())

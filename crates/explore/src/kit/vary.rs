@@ -10,7 +10,7 @@ use kernel::{STEP_MICROS, Span};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Vary {
     /// Path of the duration, such as `fault.a-pause.at`.
-    pub path: String,
+    pub path: Path,
     /// Lowest value.
     pub from: Span,
     /// Highest value.
@@ -22,16 +22,15 @@ impl Vary {
     ///
     /// # Errors
     /// If the range has no whole millisecond.
-    pub fn new(path: &str, range: DurRange) -> Result<Self, String> {
-        let vary = Self { path: path.to_owned(), from: range.from.0, to: range.to.0 };
+    pub fn new(path: Path, range: DurRange) -> Result<Self, String> {
+        let vary = Self { path, from: range.from.0, to: range.to.0 };
         let (first, last) = vary.steps();
         if first > last { Err(format!("\"{range}\" contains no whole millisecond")) } else { Ok(vary) }
     }
 
     /// Returns the id of the fault, if this key of a fault varies.
-    pub(crate) fn fault_with(&self, key: FaultKey) -> Option<String> {
-        let path = Path::parse(&self.path);
-        path.is(key).then(|| path.name().to_owned())
+    pub(crate) fn fault_with(&self, key: FaultKey) -> Option<&str> {
+        self.path.is(key).then(|| self.path.name())
     }
 
     /// Divides the range into at most `count` consecutive ones of about the same length.
@@ -81,7 +80,7 @@ impl FromStr for Vary {
         let (path, range) = text.split_once('=').ok_or_else(|| {
             format!("{text:?} has no range: expected PATH=FROM..TO, such as fault.a-pause.at=0s..60s")
         })?;
-        Self::new(path.trim(), range.trim().parse()?)
+        Self::new(Path::parse(path.trim()), range.trim().parse()?)
     }
 }
 

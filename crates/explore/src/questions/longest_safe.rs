@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
-use document::{Document, FaultKey, Owner, Path, Problems, ValueChange};
+use document::{Document, FaultKey, Owner, Path, Problems, ScenarioKey, ValueChange};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Data, Unsettled};
 use serde_json::json;
@@ -110,8 +110,12 @@ impl LongestSafe {
         let point = self.other_point.filter(|other| other.sets_limit).map(|other| other.change(id));
         let harmful = self.harmful.map(|harmful| {
             // The start can be after the document's duration.
-            let changes =
-                [&[change("duration", self.last_start)], point.as_slice(), &harmful.changes(id)].concat();
+            let changes = [
+                &[change(&Path::scenario(ScenarioKey::DURATION), self.last_start)],
+                point.as_slice(),
+                &harmful.changes(id),
+            ]
+            .concat();
             Claim::new(Scope::of(Varied::Nothing), Statement::Always(Outcome::Harm), Basis::Example)
                 .about(&changes)
                 .shown_by(Vec::new())
@@ -147,7 +151,8 @@ impl LongestSafeSearch {
         let last_write = without.last_write.map_or(0, |at| at.as_micros().div_ceil(1_000_000) * 1_000);
         if last_write > fault.duration {
             fault.duration = last_write.min(2 * fault.duration);
-            fault.document = with_step(&fault.document, "duration", fault.duration)?;
+            fault.document =
+                with_step(&fault.document, &Path::scenario(ScenarioKey::DURATION), fault.duration)?;
         }
         let empty = LongestSafe {
             kind: fault.kind,

@@ -1,6 +1,6 @@
 //! The outcome for every value of one duration, or of one duration against another.
 
-use document::{Document, FaultKey, Problems, skip_invalid};
+use document::{Document, FaultKey, Path, Problems, skip_invalid};
 use kernel::{STEP_MICROS, Span};
 use serde_json::Value;
 
@@ -64,7 +64,7 @@ impl Odds {
             if let Some((safe, id)) = self.longest_safe.as_ref().zip(varied_fault(&strip.vary)) {
                 let last = change(&strip.vary.path, span(strip.vary.steps().1));
                 claims.extend(
-                    safe.claims(&id).into_iter().map(|claim| claim.about(std::slice::from_ref(&last))),
+                    safe.claims(id).into_iter().map(|claim| claim.about(std::slice::from_ref(&last))),
                 );
             }
         }
@@ -95,7 +95,7 @@ impl OddsSearch {
     /// # Errors
     /// If a path is not that of a duration with an effect.
     pub fn new(document: &Document, first: &Vary, second: Option<&Vary>) -> Result<Self, Problems> {
-        let first = &Vary { path: document.upgraded_path(&first.path), ..*first };
+        let first = &Vary { path: Path::parse(&document.upgraded_path(&first.path)), ..*first };
         let Some(second) = second else {
             let pieces = first.split(PIECES);
             let searches = pieces.iter().map(|piece| {
@@ -190,7 +190,7 @@ impl OddsSearch {
 }
 
 /// Returns the id of the fault whose start or length varies.
-fn varied_fault(vary: &Vary) -> Option<String> {
+fn varied_fault(vary: &Vary) -> Option<&str> {
     vary.fault_with(FaultKey::AT).or_else(|| vary.fault_with(FaultKey::FOR))
 }
 
@@ -198,5 +198,5 @@ fn longest_safe(document: &Document, vary: &Vary) -> Option<LongestSafeSearch> {
     // With a value of the range, a fault that starts after an event gets a start, and a fault that
     // lasts until the end gets a length.
     let document = skip_invalid(with_step(document, &vary.path, vary.steps().1))?;
-    Some(LongestSafeSearch::new(&document, &varied_fault(vary)?).ok()?.with_budget(STEPS_MAX / 2))
+    Some(LongestSafeSearch::new(&document, varied_fault(vary)?).ok()?.with_budget(STEPS_MAX / 2))
 }

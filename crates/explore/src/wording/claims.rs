@@ -59,7 +59,7 @@ impl Claim {
         let Scope { varied, sizes, starts, duration, keeps_workers } = &self.scope;
         let (varied, name) = match varied {
             Varied::Nothing => ("nothing", None),
-            Varied::Duration(path) => ("duration", Some(path.as_str())),
+            Varied::Duration(path) => ("duration", Some(&**path)),
             Varied::OwnFault { id, any_point: false } => ("fault", Some(id.as_str())),
             Varied::OwnFault { id, any_point: true } => ("fault-at-any-point", Some(id.as_str())),
             Varied::Added(fault) => ("added-fault", Some(fault.name())),
@@ -78,7 +78,7 @@ impl Claim {
             Basis::Example => ("example", None),
         };
         let left_out = self.left_out.iter().map(|part| match part {
-            LeftOut::Part(path) => path.clone(),
+            LeftOut::Part(path) => path.to_string(),
             LeftOut::Assumed(key) => format!("assumed:{key}"),
             LeftOut::RepeatedWrites => "repeated-writes".to_owned(),
             LeftOut::PacketLoss => "packet-loss".to_owned(),

@@ -2,7 +2,7 @@
 
 use document::model::{Expect, ExpectTolerances};
 use document::text::{join_words, length};
-use document::{Document, Dur, DurRange, ValueChange};
+use document::{Document, Dur, DurRange, Path, ValueChange};
 use kernel::SimTime;
 use scenario::check::Case;
 use scenario::expect::Outcome;
@@ -22,13 +22,14 @@ pub fn check_expectations(case: &Case) -> Vec<Outcome> {
     let mut outcomes = of_one_run.check_expectations();
     for expect in &case.scenario.expect {
         let Some(ranges) = &expect.for_every else { continue };
-        outcomes.extend(ranges.iter().map(|(path, range)| check_range(case, path, *range, expect)));
+        outcomes
+            .extend(ranges.iter().map(|(path, range)| check_range(case, &Path::parse(path), *range, expect)));
     }
     outcomes.extend(check_tolerances(&case.document, &tolerances));
     outcomes
 }
 
-fn check_range(case: &Case, path: &str, range: DurRange, expected: &Expect) -> Outcome {
+fn check_range(case: &Case, path: &Path, range: DurRange, expected: &Expect) -> Outcome {
     let any =
         Assessment { data: Data::Intact, availability: Availability::Ok, is_unsafe: false, unsettled: None };
     let numbers = compare(&Verdict::default(), any, expected).0.into_iter().map(|number| number.what);
@@ -38,17 +39,18 @@ fn check_range(case: &Case, path: &str, range: DurRange, expected: &Expect) -> O
         length(range.from.0),
         length(range.to.0)
     );
-    let (got, value) = match Vary::new(path, range).map(|vary| examine(&case.document, &vary, expected)) {
-        Ok(Ok(is_sampled)) => return Outcome { what, ok: true, is_sampled, ..Outcome::default() },
-        Ok(Err(contradiction)) => found(&contradiction, path, expected),
-        Err(why) => (why, None),
-    };
-    let counterexample = value.map(|value| ValueChange { path: path.to_owned(), value: value.to_string() });
+    let (got, value) =
+        match Vary::new(path.clone(), range).map(|vary| examine(&case.document, &vary, expected)) {
+            Ok(Ok(is_sampled)) => return Outcome { what, ok: true, is_sampled, ..Outcome::default() },
+            Ok(Err(contradiction)) => found(&contradiction, path, expected),
+            Err(why) => (why, None),
+        };
+    let counterexample = value.map(|value| ValueChange::new(path.clone(), &value.to_string()));
     Outcome { what, got, counterexample, ..Outcome::default() }
 }
 
 /// Says what was found instead of the expected result, and returns the value that has it.
-fn found(contradiction: &Contradiction, path: &str, expected: &Expect) -> (String, Option<Dur>) {
+fn found(contradiction: &Contradiction, path: &Path, expected: &Expect) -> (String, Option<Dur>) {
     match contradiction {
         Contradiction::Invalid(problems) => (problems.to_string(), None),
         Contradiction::Unfinished(runs) => {

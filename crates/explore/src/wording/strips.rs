@@ -133,8 +133,8 @@ impl Strip {
 }
 
 /// Returns the name of a duration's values, in singular and plural.
-fn names(path: &str) -> (&'static str, &'static str) {
-    match Path::parse(path).table_and_key().1 {
+fn names(path: &Path) -> (&'static str, &'static str) {
+    match path.table_and_key().1 {
         "at" => ("start time", "start times"),
         "for" => ("duration", "durations"),
         "ttl" => ("lease duration", "lease durations"),

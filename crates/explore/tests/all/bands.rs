@@ -1,7 +1,7 @@
 //! Bands of the playground, whose results are known.
 
-use document::Document;
 use document::model::Fault;
+use document::{Document, Path};
 use explore::RepairCard::{Check, Fence, LongerLease, RaiseFirst, Renewals};
 use explore::{
     AttackRows, BandSearch, CommonFault, Continued, DropLane, FaultDrop, PickedFault, PlaygroundGoal,
@@ -115,7 +115,7 @@ fn a_run_that_spends_its_budget_is_no_empty_place() {
         lock = { kind = "etcd", heartbeat = "1ms", election_timeout = "10ms" }
         worker = [{ name = "A", program = [{ acquire = "job" }] }]
     "#;
-    let vary = Vary { path: "lock.ttl".to_owned(), from: Span::from_secs(5), to: Span::from_secs(10) };
+    let vary = Vary { path: Path::parse("lock.ttl"), from: Span::from_secs(5), to: Span::from_secs(10) };
     let mut search = BandSearch::of_values(&Document::parse(text).unwrap(), &vary, Vec::new()).unwrap();
     search.advance(1);
     assert_eq!(colour_at(&search.bands()[0], 5), Some(Colour::Amber));
@@ -228,7 +228,7 @@ fn the_last_goal_keeps_the_repairs_that_it_allows_and_its_attack_defeats_them() 
 #[test]
 fn the_band_of_an_unknown_path_is_empty() {
     for path in ["lock.tll", "worker.nobody.margin", "fault.none.for"] {
-        let vary = Vary { path: path.to_owned(), from: Span::ZERO, to: Span::from_secs(2) };
+        let vary = Vary { path: Path::parse(path), from: Span::ZERO, to: Span::from_secs(2) };
         let mut search = BandSearch::of_values(&story("playground"), &vary, Vec::new()).unwrap();
         while !search.advance(100) {}
         assert_eq!(colour_at(&search.bands()[0], 1), None, "{path}");

@@ -19,8 +19,8 @@ fn fixes(document: &Document, vary: &str, runs: u64) -> Fixes {
     search.result()
 }
 
-fn names(fixes: &Fixes) -> Vec<&str> {
-    fixes.fixes.iter().map(|fix| fix.name().as_str()).collect()
+fn names(fixes: &Fixes) -> Vec<String> {
+    fixes.fixes.iter().map(Fix::name).collect()
 }
 
 /// Counts the harmful ones among pauses with many starts and a few lengths.
@@ -44,7 +44,7 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     let fixes = fixes(&document, "fault.a-pause.at=0s..40s", 7);
     let protections: Vec<&Fix> = fixes.with_purpose(Purpose::Protect).collect();
     assert_eq!(
-        [0, 1, 2, 3].map(|place| protections[place].name.as_str()),
+        [0, 1, 2, 3].map(|place| protections[place].name()),
         [
             "A unique key for each item at billing",
             "A fence at billing, and etcd as the lock service, which issues tokens",
@@ -97,7 +97,7 @@ fn the_answer_does_not_depend_on_the_order_of_the_parts() {
 fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
     let fixes = fixes(&story("external-api"), "fault.a-pause.at=0s..10s", 100);
     let keys = fixes.with_purpose(Purpose::Protect).next().unwrap();
-    assert_eq!(keys.name, "Idempotency keys at billing");
+    assert_eq!(keys.name(), "Idempotency keys at billing");
     assert_eq!(keys.harm, 0.0);
     let check =
         fixes.fixes.iter().find(|fix| fix.name() == "A check of the lease before each write").unwrap();

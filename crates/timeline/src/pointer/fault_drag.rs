@@ -9,7 +9,7 @@ use kernel::{FaultId, SimTime, Span};
 use scenario::Run;
 
 /// An edit of the document: a path and its new value as text.
-pub type Edit = (String, String);
+pub type Edit = (Path, String);
 
 /// A drag of a fault, with the fault's times from before the drag.
 #[derive(Clone, Debug, PartialEq)]
@@ -112,13 +112,13 @@ impl FaultDrag {
         if let Some(plus) = self.plus {
             let later = at.as_micros() as i64 - self.from.as_micros() as i64;
             let plus = plus.as_micros().saturating_add_signed(later);
-            return (Path::fault(&self.fault, FaultKey::AT_PLUS).into(), duration(plus));
+            return (Path::fault(&self.fault, FaultKey::AT_PLUS), duration(plus));
         }
-        (Path::fault(&self.fault, FaultKey::AT).into(), duration(at.as_micros()))
+        (Path::fault(&self.fault, FaultKey::AT), duration(at.as_micros()))
     }
 
     fn span(&self, span: Span) -> Edit {
-        (Path::fault(&self.fault, FaultKey::FOR).into(), duration(span.as_micros()))
+        (Path::fault(&self.fault, FaultKey::FOR), duration(span.as_micros()))
     }
 }
 

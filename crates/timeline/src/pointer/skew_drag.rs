@@ -13,7 +13,7 @@ use crate::pointer::{Edit, duration};
 #[derive(Clone, PartialEq, Debug)]
 pub struct SkewDrag {
     /// Path of the size in the document.
-    path: String,
+    path: Path,
     /// True for the offset of a host, which would lose its handle at 0.
     skips_zero: bool,
     size: Size,
@@ -45,7 +45,7 @@ impl SkewDrag {
             Fault::ClockDrift(drift) => (FaultKey::PPM, Size::Drift(drift.ppm.into())),
             _ => return None,
         };
-        Some(Self { path: Path::fault(id, key).into(), skips_zero: false, size })
+        Some(Self { path: Path::fault(id, key), skips_zero: false, size })
     }
 
     /// Starts a drag of the offset that a host's wall clock has from the start. Returns `None` if the document has no
@@ -54,7 +54,7 @@ impl SkewDrag {
         let name = &**run.topology.hosts.get(usize::from(host.0))?;
         let offset = run.scenario.host.iter().find(|host| host.name == name)?.wall_offset.0;
         let size = Size::Jump(offset, Scene::of(run).skew_reference);
-        Some(Self { path: Path::host(name, HostKey::WALL_OFFSET).into(), skips_zero: true, size })
+        Some(Self { path: Path::host(name, HostKey::WALL_OFFSET), skips_zero: true, size })
     }
 
     /// Returns the edit for a pointer that is `pixels_up` above the start of the drag. The size is
@@ -135,13 +135,13 @@ mod tests {
 
     fn jump(millis: i64) -> SkewDrag {
         SkewDrag {
-            path: "f".into(),
+            path: Path::default(),
             skips_zero: false,
             size: Size::Jump(millis * 1_000, Span::from_secs(10)),
         }
     }
     fn drift(ppm: i64) -> SkewDrag {
-        SkewDrag { path: "f".into(), skips_zero: false, size: Size::Drift(ppm) }
+        SkewDrag { path: Path::default(), skips_zero: false, size: Size::Drift(ppm) }
     }
     fn value(mut edits: Vec<Edit>) -> String {
         edits.remove(0).1

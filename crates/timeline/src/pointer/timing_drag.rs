@@ -13,7 +13,7 @@ use crate::pointer::{Edit, duration};
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimingDrag {
     /// Path of the duration in the document.
-    pub path: String,
+    pub path: Path,
     timing: Timing,
     /// Duration before the drag.
     pub length: Span,
@@ -54,7 +54,6 @@ impl TimingDrag {
             Timing::Margin => (Path::worker(worker, WorkerKey::MARGIN), client.margin),
             Timing::Interval => (Path::worker(worker, WorkerKey::RENEW_EVERY), client.every),
         };
-        let path = path.into();
         (timing != Timing::Ttl || length > Span::ZERO).then_some(Self { path, timing, length, factor: 1.0 })
     }
 
@@ -96,13 +95,13 @@ mod tests {
     use crate::{Options, fixture, layout};
 
     fn timing_drag(timing: Timing, length: u64, factor: f64) -> TimingDrag {
-        TimingDrag { path: "p".into(), timing, length: Span::from_millis(length), factor }
+        TimingDrag { path: Path::parse("p"), timing, length: Span::from_millis(length), factor }
     }
     #[track_caller]
     fn check(timing_drag: &TimingDrag, millis: i64, to: &str) {
         assert_eq!(
             timing_drag.moved(millis * 1_000, Span::from_millis(50)),
-            [("p".to_owned(), to.to_owned())]
+            [(Path::parse("p"), to.to_owned())]
         );
     }
 

@@ -1,8 +1,8 @@
 //! Each event has one time and one meaning in the facts. The sentences are in `golden/agreement.txt`.
 
-use document::Document;
 use document::model::EventKind;
 use document::product::Evidence;
+use document::{Document, Path};
 use fencepost_tests::documents::{document, of_explanation as input};
 use fencepost_tests::explained::text_of;
 use fencepost_tests::{golden, played};
@@ -32,7 +32,7 @@ fn a_check_comes_before_the_pause_that_holds_its_write_back() {
 fn a_drag_moves_the_planned_start_of_a_pause_before_a_send() {
     let run = run(&input("check-before-pause", &[]));
     let drag = FaultDrag::of(&run, run.facts.blocks[0].fault, BlockPart::Body).unwrap();
-    assert_eq!(drag.moved(500_000, Span::from_millis(50)), [("fault.p.at".to_owned(), "1.6s".to_owned())]);
+    assert_eq!(drag.moved(500_000, Span::from_millis(50)), [(Path::parse("fault.p.at"), "1.6s".to_owned())]);
 }
 
 #[test]

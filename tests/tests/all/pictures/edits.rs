@@ -1,5 +1,6 @@
 //! Edits on the timeline that must change only what the user means: keys on a fault, and drops in a chapter.
 
+use document::Path;
 use document::model::{Fault, FaultKind};
 use editor::{
     ValidDocument, bring_back, has_only_written_fault, moved_end, replaced_fault, without_only_fault,
@@ -19,7 +20,7 @@ fn with_fault(open: &ValidDocument, fault: PickedFault, on: &str) -> Option<Vali
     open.followed_by(sized.added(Span::from_secs(2)).ok()?.0.document).ok()
 }
 
-fn edited(open: &ValidDocument, edits: &[(String, String)]) -> ValidDocument {
+fn edited(open: &ValidDocument, edits: &[(Path, String)]) -> ValidDocument {
     let mut document = open.document.clone();
     for (path, value) in edits {
         document.set(path, value).unwrap();
@@ -59,7 +60,7 @@ fn a_key_moves_the_end_of_each_kind_of_fault_by_its_step_or_not_at_all() {
 
 #[test]
 fn a_fault_that_outlasts_the_run_does_not_get_shorter_by_the_key_that_extends_it() {
-    let long = edited(&open("double-charge"), &[("fault.pause.for".to_owned(), "100s".to_owned())]);
+    let long = edited(&open("double-charge"), &[(Path::parse("fault.pause.for"), "100s".to_owned())]);
     let edits = moved_end(&simulate(&long.scenario), "pause", 1_000_000).unwrap();
     assert_eq!(last_fault(&edited(&long, &edits)).span().unwrap().0, Span::from_secs(101));
 }
@@ -87,7 +88,7 @@ fn only_the_fault_of_a_chapter_is_replaced() {
         assert_eq!(enabled(&all), [true; 3]);
 
         // The user's faults also stay while they are switched off.
-        let off = |nth: usize| (format!("fault.{nth}.enabled"), "false".to_owned());
+        let off = |nth: usize| (Path::parse(&format!("fault.{nth}.enabled")), "false".to_owned());
         let switched_off = edited(&all, &[off(1), off(2)]);
         assert!(replaced_fault(&switched_off, written).is_none());
         assert_eq!(enabled(&drop(&switched_off, CommonFault::Pause)), [false, false, false, true]);

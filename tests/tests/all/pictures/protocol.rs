@@ -1,5 +1,6 @@
 //! Messages, log entries and commits: in the chapter on Raft, and in the zoom to a grant or an election.
 
+use document::Path;
 use fencepost_tests::explained::runs;
 use fencepost_tests::layouts::{SIZES, label_defects, options_for, texts};
 use fencepost_tests::played;
@@ -271,5 +272,5 @@ fn the_end_of_an_endless_fault_goes_where_the_pointer_does() {
         FaultDrag::of(&run, run.facts.blocks[0].fault, BlockPart::End).unwrap().as_shown_by(&layout.scale);
     // From the end of the view at 14 s to 5 s.
     let edits = drag.moved(-9_000_000, Span::from_millis(50));
-    assert_eq!(edits, [("fault.failover.for".to_owned(), "1.1s".to_owned())]);
+    assert_eq!(edits, [(Path::parse("fault.failover.for"), "1.1s".to_owned())]);
 }

@@ -6,7 +6,7 @@ use document::limits::HORIZON_MAX;
 use document::model::Client;
 use document::model::{FaultKind, Scenario};
 use document::product::FixedBehavior;
-use document::{Document, Dur};
+use document::{Document, Dur, Path};
 use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
 use fencepost_tests::documents::{document, in_folder};
 use kernel::{Rng, Span, Stream};
@@ -124,7 +124,7 @@ fn banner_strip_and_report_agree() {
         assert_eq!(report["availability"], run.assessment.availability.name(), "{name}");
         let path = format!("fault.{fault}.at");
         let Dur(at) = document.get(&path).unwrap().parse().unwrap();
-        let strip = Strip::of(&document, &Vary { path, from: at, to: at }).unwrap();
+        let strip = Strip::of(&document, &Vary { path: Path::parse(&path), from: at, to: at }).unwrap();
         let banner = run.banner(Move::Opened);
         let is_red = banner.colour == Colour::Red;
         assert_eq!(is_red, run.assessment.is_unsafe, "{name}");

@@ -1,6 +1,6 @@
 //! Checks the refuter itself: it accepts true claims, and refutes the same claims after they were falsified.
 
-use document::{Document, ValueChange};
+use document::{Document, Path, ValueChange};
 use explore::{
     AddedFault, Basis, Claim, Condition, Extent, Failure, LeftOut, Outcome, Statement, Varied, Witness,
 };
@@ -183,7 +183,7 @@ fn excused_runs_are_counted() {
 #[test]
 fn ranges_with_another_outcome_are_refuted() {
     let lengths = |sizes, outcome| {
-        claim(Varied::Duration("fault.f.for".to_owned()), Some(sizes), Statement::Always(outcome))
+        claim(Varied::Duration(Path::parse("fault.f.for")), Some(sizes), Statement::Always(outcome))
     };
     assert!(
         !is_refuted(&lengths((1, 3_000), Outcome::Safe))
@@ -214,6 +214,6 @@ fn examples_and_witnesses_must_show_their_failure() {
 #[test]
 fn only_a_claim_without_a_proof_may_leave_out_a_part() {
     let mut never = claim(Varied::Nothing, None, Statement::Never(Failure::Damage));
-    never.left_out = vec![LeftOut::Part("fault.f".to_owned())];
+    never.left_out = vec![LeftOut::Part(Path::parse("fault.f"))];
     assert!(is_refuted(&never) && !is_refuted(&sampled(never)));
 }

@@ -3,8 +3,8 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use document::Document;
 use document::new_document::{LockChoice, System, Workload};
+use document::{Document, Path};
 use editor::{
     Aim, Editor, Effect, Evaluated, Grip, Input, Lane, LaneChange, Move, NewFault, ValidDocument,
     with_room_for_fault,
@@ -259,7 +259,7 @@ fn the_continued_part_of_a_run_takes_faults_and_is_given_back() {
     page.drop_fault(CommonFault::Pause, page.lane("W2"), Span::from_secs(15));
     let late = page.selected.clone().unwrap();
     assert_eq!(page.get(&format!("fault.{late}.at")), "15s");
-    page.drag(Move::set(vec![("fault.jump.at".to_owned(), "16s".to_owned())]));
+    page.drag(Move::set(vec![(Path::parse("fault.jump.at"), "16s".to_owned())]));
     assert_eq!((page.get("fault.jump.at").as_str(), page.rejection.as_deref()), ("16s", None));
 
     let mut typed = page.open.document.document.clone();
@@ -310,7 +310,7 @@ fn a_fault_that_hits_nothing_is_an_outline_that_can_be_moved() {
         let mut page = Page::of("failover");
         page.drop_fault(CommonFault::Failover, Lane::LockService, Span::from_secs(3));
         let id = page.selected.clone().unwrap();
-        page.drag(Move::set(vec![(format!("fault.{id}.at"), at.to_owned())]));
+        page.drag(Move::set(vec![(Path::parse(&format!("fault.{id}.at")), at.to_owned())]));
         assert_eq!(page.rejection, None);
         let (fault, run) = (FaultId(1), page.run());
         assert!(

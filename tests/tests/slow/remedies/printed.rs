@@ -336,7 +336,7 @@ fn tune_uses_the_settings_that_the_product_has() {
             .unwrap()
             .list()
             .iter()
-            .all(|setting| setting.key != "lock.ttl")
+            .all(|setting| *setting.key != *"lock.ttl")
     );
 }
 

@@ -237,7 +237,7 @@ fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
             .table()
             .rows
             .iter()
-            .map(|row| (row.fix.map(|index| fixes.fixes[index].name.clone()), row.purpose))
+            .map(|row| (row.fix.map(|index| fixes.fixes[index].name()), row.purpose))
             .collect();
         assert!(now.starts_with(&names), "{names:?}, and then {now:?}");
         if now.len() > 1 {

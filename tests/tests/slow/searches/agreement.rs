@@ -140,7 +140,7 @@ fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_
                 still_damaged.push((name, shown.purpose(&remedies)));
                 let admits_damage =
                     |run: &FailedRun| (run.origin, run.failure) == (Origin::Remains, Failure::Damage);
-                assert!(shown.still_breaks.iter().any(admits_damage), "{name}: {}", shown.name);
+                assert!(shown.still_breaks.iter().any(admits_damage), "{name}: {}", shown.name());
             }
         }
     }

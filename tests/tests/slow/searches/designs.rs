@@ -2,7 +2,7 @@
 //! restarts and failovers.
 
 use document::model::FaultKind;
-use document::{Document, Dur};
+use document::{Document, Dur, Path};
 use explore::{Bounds, CounterexampleSearch, Safety, SafetySearch, SearchAnswer};
 use fencepost_tests::documents::{document, untitled};
 use kernel::Span;
@@ -354,7 +354,7 @@ fn two_workers_with_a_store_each_violate_safety_in_every_answer() {
     document.set("fault", cut).unwrap();
     let strip = explore::Strip::of(
         &document,
-        &explore::Vary::new("fault.cut.at", "2s..3s".parse().unwrap()).unwrap(),
+        &explore::Vary::new(Path::parse("fault.cut.at"), "2s..3s".parse().unwrap()).unwrap(),
     )
     .unwrap();
     assert_eq!(strip.share(explore::Outcome::Harm), 1.0);

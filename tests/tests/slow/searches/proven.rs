@@ -7,7 +7,7 @@
 use std::env;
 
 use document::model::{At, FaultKind};
-use document::{Document, Dur, Value};
+use document::{Document, Dur, Path, Value};
 use explore::{Interval, Outcome, StripSearch, Vary};
 use fencepost_tests::sweeps;
 use fencepost_tests::{ScenarioCase, cases};
@@ -168,7 +168,7 @@ fn random_fault(scenarios: &[ScenarioCase], rng: &mut Rng) -> Option<(String, Do
     document.scenario().ok()?;
     let keys: Vec<_> =
         ["at", "for", "extra"].into_iter().filter(|key| document.at(&at(key)).is_some()).collect();
-    let vary = Vary { path: at(pick::<&str>(rng, &keys)), from: Span::ZERO, to: duration };
+    let vary = Vary { path: Path::parse(&at(pick::<&str>(rng, &keys))), from: Span::ZERO, to: duration };
     Some((case.name(), document, vary))
 }
 

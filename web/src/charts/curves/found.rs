@@ -1,7 +1,7 @@
 //! The result of the search for Curves: as a curve, as a map and as text.
 
 use document::text::length;
-use document::{Document, Value};
+use document::{Document, Path, Value};
 use explore::{Interval, Odds, Outcome, Strip, Vary};
 use kernel::{SimTime, Span};
 use scenario::series::Point;
@@ -130,7 +130,7 @@ impl Found {
         let value = SimTime::from_micros(value.unsigned_abs());
         let near = Span::from_micros((every.to.as_micros() - every.from.as_micros()) / 100);
         let value = nearest_harm(column.strip, value, near).unwrap_or(value);
-        let edit = |path: &str, micros: u64| (path.to_owned(), duration(micros));
+        let edit = |path: &Path, micros: u64| (path.clone(), duration(micros));
         Some(vec![edit(&self.vary.path, column.at.as_micros()), edit(&every.path, value.as_micros())])
     }
 

@@ -29,7 +29,7 @@ use found::{Found, Shown, without};
 /// A duration that can be chosen.
 #[derive(Clone, PartialEq)]
 struct Choice {
-    path: String,
+    path: Path,
     /// Name such as "Start of A's pause".
     name: String,
     /// Suggested range.
@@ -47,7 +47,7 @@ fn choices(run: &scenario::Run, checked: &ValidDocument) -> Vec<Choice> {
         let info = FaultInfo::find(run, fault.id());
         let choice = |key, what: &str| {
             let name = format!("{what} of {}", info.as_ref()?.text);
-            Some(Choice { path: Path::fault(fault.id(), key).into(), name, range: whole })
+            Some(Choice { path: Path::fault(fault.id(), key), name, range: whole })
         };
         let start = matches!(fault.at(), At::Instant(_)).then(|| choice(FaultKey::AT, "Start"));
         let length =
@@ -59,8 +59,8 @@ fn choices(run: &scenario::Run, checked: &ValidDocument) -> Vec<Choice> {
 
 /// Returns the options for the second duration. The start of a fault comes first: its time is chance.
 fn second_options(all: &[Choice]) -> Vec<(String, String)> {
-    let every = |choice: &Choice| (choice.path.clone(), format!("every {}", lower_case(&choice.name)));
-    let first = all.iter().find(|choice| Path::parse(&choice.path).is(FaultKey::AT));
+    let every = |choice: &Choice| (choice.path.to_string(), format!("every {}", lower_case(&choice.name)));
+    let first = all.iter().find(|choice| choice.path.is(FaultKey::AT));
     let others = all.iter().filter(|choice| Some(*choice) != first).map(every);
     first.map(every).into_iter().chain([(String::new(), "this run only".to_owned())]).chain(others).collect()
 }
@@ -116,15 +116,14 @@ pub(crate) fn Curves(is_open: Memo<bool>) -> impl IntoView {
 
     let [wished_vary, wished_every, wished_number] = [(); 3].map(|()| RwSignal::new(None));
     let varies = Memo::new(move |_| {
-        choices.read().iter().map(|choice| (choice.path.clone(), choice.name.clone())).collect()
+        choices.read().iter().map(|choice| (choice.path.to_string(), choice.name.clone())).collect()
     });
     let everies = Memo::new(move |_| second_options(&choices.read()));
     let (vary, every) = (chosen_or_first(varies, wished_vary), chosen_or_first(everies, wished_every));
     let numbers = Memo::new(move |_| number_options(!every.read().is_empty()));
     let number = chosen_or_first(numbers, wished_number);
-    let range_of =
-        move |path: &str| choices.read().iter().find(|choice| choice.path == path).map(|choice| choice.range);
-    let range = Memo::new(move |_| range_of(&vary.read()));
+    let chosen = move |value: &str| choices.read().iter().find(|choice| *choice.path == *value).cloned();
+    let range = Memo::new(move |_| chosen(&vary.read()).map(|choice| choice.range));
     let end = move |read: fn((Span, Span)) -> Span| {
         move || range.get().map_or_else(String::new, |range| duration(read(range).as_micros()))
     };
@@ -133,7 +132,8 @@ pub(crate) fn Curves(is_open: Memo<bool>) -> impl IntoView {
     let start = move || {
         let [from, to] = [from, to].map(|input| input.get().map(|input| input.value()).unwrap_or_default());
         let vary: Vary = format!("{}={from}..{to}", vary.get()).parse()?;
-        let every = range_of(&every.read()).map(|(from, to)| Vary { path: every.get(), from, to });
+        let every =
+            chosen(&every.read()).map(|Choice { path, range: (from, to), .. }| Vary { path, from, to });
         let checked = session.document.get();
         let odds = match &every {
             Some(every) => OddsSearch::new(&checked.document, every, Some(&vary)),

@@ -65,7 +65,7 @@ fn Row(id: Memo<String>) -> impl IntoView {
     });
     let switch = move |event| {
         session.commit(&[(
-            Path::fault(&id.get_untracked(), FaultKey::ENABLED).into(),
+            Path::fault(&id.get_untracked(), FaultKey::ENABLED),
             event_target_checked(&event).to_string(),
         )]);
         // The edit can be rejected.

@@ -106,7 +106,7 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
 #[component]
 fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: FaultKey, label: String) -> impl IntoView {
     let session = Session::from_context();
-    let path = Memo::new(move |_| String::from(Path::fault(&id.read(), key)));
+    let path = Memo::new(move |_| Path::fault(&id.read(), key));
     let shown = Memo::new(move |_| match fault.read().as_ref() {
         Some(Fault::ClockDrift(fault)) if key == FaultKey::PPM => drift(fault.ppm),
         _ => session.document.read().document.get(&path.read()).unwrap_or_default(),

@@ -2,6 +2,7 @@
 
 pub(crate) mod question;
 
+use document::Path;
 use leptos::html;
 use leptos::prelude::*;
 use scenario::LESSONS;
@@ -49,7 +50,7 @@ pub(crate) fn LessonPanel() -> impl IntoView {
         })
     };
     let task_paths = Memo::new(move |_| {
-        Some(step.get().1?.task?.solution.iter().map(|(path, _)| path.clone()).collect::<Vec<_>>())
+        Some(step.get().1?.task?.solution.iter().map(|(path, _)| Path::parse(path)).collect::<Vec<_>>())
     });
     let nth = move || step.with(|(nth, _)| *nth);
     let is_last = move || nth() + 1 >= lesson.count();

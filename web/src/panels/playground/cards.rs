@@ -1,5 +1,6 @@
 //! The repairs as cards, and the tab "Repair".
 
+use document::Path;
 use explore::RepairCard;
 use leptos::prelude::*;
 
@@ -16,7 +17,7 @@ use crate::ui::unbroken::unbroken;
 pub(crate) fn RepairTab() -> impl IntoView {
     let (playground, screen) = (Playground::from_context(), Screen::from_context());
     let settings = move || {
-        let paths = playground.goal().settings.iter().map(ToString::to_string).collect();
+        let paths = playground.goal().settings.iter().copied().map(Path::parse).collect();
         view! { <SettingFields paths /> }
     };
     let limits = move || {

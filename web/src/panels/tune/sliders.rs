@@ -40,7 +40,7 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
     let of = move |read: fn(&Slider) -> String| {
         Memo::new(move |_| slider.read().as_ref().map_or_else(String::new, read))
     };
-    let (name, key) = (of(|slider| slider.name.to_owned()), of(|slider| slider.key.clone()));
+    let (name, key) = (of(|slider| slider.name.to_owned()), of(|slider| slider.key.to_string()));
     let text = of(|slider| field_length(Span::from_micros(slider.value)));
     let (input, tuner) = (follow(slider), Tuner::from_context());
     let is_pressed = StoredValue::new(false);
@@ -94,7 +94,9 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
         event.prevent_default();
     };
     // The timeline shows the outcomes of the focused duration while it is held.
-    let focus = move |is_on: bool| timeline.focus_timing(is_on.then(|| key.get_untracked()));
+    let focus = move |is_on: bool| {
+        timeline.focus_timing(if is_on { slider.get_untracked().map(|slider| slider.key) } else { None })
+    };
     let id = format!("setting-{nth}");
     view! {
         <div class="slider field" on:focusin=move |_| focus(true) on:focusout=move |_| focus(false)>

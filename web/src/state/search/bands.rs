@@ -1,7 +1,7 @@
 //! The searches for bands, with their questions and answers.
 
-use document::Document;
 use document::model::FaultKind;
+use document::{Document, Path};
 use editor::{ValidDocument, without_only_fault};
 use explore::{AttackRows, BandSearch, CommonFault, DropLane, PickedFault, Vary};
 use kernel::{ProcessId, Span};
@@ -59,7 +59,7 @@ pub(super) fn of_values(
     to_us: u64,
     after_checks_us: &[u64],
 ) -> Result<BandSearch, String> {
-    let vary = Vary { path: path.to_owned(), from: Span::ZERO, to: Span::from_micros(to_us) };
+    let vary = Vary { path: Path::parse(path), from: Span::ZERO, to: Span::from_micros(to_us) };
     BandSearch::of_values(document, &vary, after_checks_us.iter().copied().map(Span::from_micros).collect())
         .map(BandSearch::continued)
         .map_err(|problems| problems.to_string())

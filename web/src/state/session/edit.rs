@@ -57,7 +57,7 @@ impl Session {
     }
 
     /// Sets a value, and adjusts other values so that the document stays valid.
-    pub(crate) fn switch(self, path: &str, value: &str) {
+    pub(crate) fn switch(self, path: &Path, value: &str) {
         self.commit_change(&|document| document.switch(path, value));
     }
 
@@ -158,8 +158,7 @@ impl Session {
 
     /// Sets a value from a text field. An empty text removes the value, so that the default
     /// applies. A new name changes everywhere. Returns false if the text was rejected.
-    pub(crate) fn set_or_reset(self, path: &str, text: &str) -> bool {
-        let path = &Path::parse(path);
+    pub(crate) fn set_or_reset(self, path: &Path, text: &str) -> bool {
         let (name, key) = (path.name(), path.key());
         let is_changed = self.commit_change(&|document| {
             if key == "name" {

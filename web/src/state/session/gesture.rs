@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use document::Path;
 use editor::{Aim, Editor, Effect, Evaluated, Grip, Hand, Input, Move, NewFault};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -152,7 +153,7 @@ impl Session {
     }
 
     /// Returns true if the document that the next move changes has a value at this path.
-    pub(crate) fn has_held_value(self, path: &str) -> bool {
+    pub(crate) fn has_held_value(self, path: &Path) -> bool {
         let base = self.gesture.editor.read_value().hand().map(|hand| hand.base().document.clone());
         base.unwrap_or_else(|| self.document.get_untracked().into_rc()).document.at(path).is_some()
     }

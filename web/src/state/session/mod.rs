@@ -150,10 +150,10 @@ impl Session {
     }
 
     /// Returns the path of the description that [`Self::about`] returns.
-    pub(crate) fn path_of_about(self) -> String {
+    pub(crate) fn path_of_about(self) -> Path {
         let variant = self.choice.with_untracked(|choice| choice.variant.clone());
         let table = variant.map(|variant| Path::scenario(ScenarioKey::VARIANT).join(&variant));
-        table.unwrap_or_default().join("about").into()
+        table.unwrap_or_default().join("about")
     }
 
     /// Returns the description of the story, or of its variant.

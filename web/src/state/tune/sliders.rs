@@ -1,7 +1,7 @@
 //! The settings of the lock as sliders. Values that break a rule stay on the sliders with the reason, and
 //! out of the document.
 
-use document::{Dur, LockKey, Path};
+use document::{Dur, LockKey, Path, ValueChange, WorkerKey};
 use explore::{Setting, Settings};
 use kernel::Span;
 use leptos::prelude::*;
@@ -19,7 +19,7 @@ const MARGIN: &str = "margin";
 pub(crate) struct Slider {
     pub(crate) name: &'static str,
     /// Path in the document.
-    pub(crate) key: String,
+    pub(crate) key: Path,
     pub(crate) value: u64,
     pub(crate) least: u64,
     pub(crate) most: u64,
@@ -39,8 +39,8 @@ impl Slider {
             // RenewDeadline is the margin of its lock.
             let is_known = all
                 .iter()
-                .any(|slider| slider.name == MARGIN || slider.key == *Path::lock(LockKey::RENEW_DEADLINE));
-            let lease = all.first().filter(|lease| lease.key == *Path::lock(LockKey::TTL) && !is_known)?;
+                .any(|slider| slider.key.is(WorkerKey::MARGIN) || slider.key.is(LockKey::RENEW_DEADLINE));
+            let lease = all.first().filter(|lease| lease.key.is(LockKey::TTL) && !is_known)?;
             let drag =
                 TimingDrag::of(&checked.scenario, Timing::Margin, &checked.scenario.worker.first()?.name)?;
             let (value, step) = (drag.length.as_micros(), lease.step.min(100_000));
@@ -159,10 +159,10 @@ impl Sliders {
         let margin: Vec<&Slider> = margin.iter().filter(is_set).collect();
         let values: Vec<Span> = of_product.iter().map(|slider| Span::from_micros(slider.value)).collect();
         let changes = settings.changes(&values);
-        let margins = margin
-            .iter()
-            .map(|slider| (slider.key.clone(), Dur(Span::from_micros(slider.value)).to_string()));
-        for (path, value) in changes.into_iter().map(|change| (change.path, change.value)).chain(margins) {
+        let margins = margin.iter().map(|slider| {
+            ValueChange::new(slider.key.clone(), &Dur(Span::from_micros(slider.value)).to_string())
+        });
+        for ValueChange { path, value } in changes.into_iter().chain(margins) {
             document.set(&path, &value).map_err(|problem| reason(problem.into()))?;
         }
         // The product can have rules that documents do not have.

@@ -206,7 +206,7 @@ impl World {
         let file = FILE.replace("MARK", &mark);
         session.rejection.set(None);
         match action {
-            Action::Edit => _ = session.set_or_reset("keywords", &keywords),
+            Action::Edit => _ = session.set_or_reset(&document::Path::parse("keywords"), &keywords),
             Action::Gesture => {
                 session.move_by_key(Move::set(vec![("keywords".to_owned(), keywords)]));
                 session.let_go();

@@ -29,7 +29,7 @@ enum Subject {
     /// A document with the path of its varied duration, and with the [`starts_after_checks`] if that is a pause's start.
     Values {
         document: Document,
-        path: String,
+        path: Path,
         after_checks: Vec<Span>,
     },
 }
@@ -69,7 +69,7 @@ impl Row {
         after_checks: Vec<Span>,
     ) -> Result<Self, Problems> {
         let mut tried = Vec::new();
-        if let Some(id) = &vary.fault_with(FaultKey::AT) {
+        if let Some(id) = vary.fault_with(FaultKey::AT) {
             let mut without = document.clone();
             without.remove_fault(id)?;
             let run = simulate(&without.scenario()?);
@@ -104,7 +104,7 @@ impl Row {
                 let mut document =
                     with_time(document, path, after_check.unwrap_or(span(steps(value)))).ok()?;
                 if after_check.is_some() {
-                    let start = Some(Path::parse(path)).filter(|path| path.is(FaultKey::AT))?;
+                    let start = Some(path).filter(|path| path.is(FaultKey::AT))?;
                     skip_invalid(Form::PauseBeforeSend.set(&mut document, start.name()))?;
                 }
                 if matches!(shows, Shows::AllWithinDuration) {

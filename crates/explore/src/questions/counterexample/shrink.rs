@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use document::model::FaultKind;
-use document::{Document, Dur, FaultKey, Owner, Path, skip_invalid};
+use document::{Document, Dur, FaultKey, Owner, Path, ScenarioKey, skip_invalid};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
@@ -42,7 +42,8 @@ impl Shrinking {
             let settled = Trial::new(&scenario).settle();
             if !shows(&Trial::new(&scenario).judge(), &settled, self.sought) {
                 let end = settled.end.as_micros().div_ceil(STEP_MICROS);
-                found.document = skip_invalid(with_step(&found.document, "duration", end))?;
+                found.document =
+                    skip_invalid(with_step(&found.document, &Path::scenario(ScenarioKey::DURATION), end))?;
             }
             found.verdict = Trial::new(&found.document.scenario().ok()?).verdict();
             found.is_reduced = found.faults.is_empty();
@@ -68,7 +69,7 @@ fn shortest(
     goal: Violation,
     sought: Sought,
     document: &Document,
-    path: &str,
+    path: &Path,
     range: Steps,
 ) -> Step<u64> {
     bisect(range, None, &mut |step, open| {
@@ -96,7 +97,7 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
         }
         Ok(())
     };
-    let value = |document: &Document, path: &str| Some(steps(document.get(path)?.parse::<Dur>().ok()?.0));
+    let value = |document: &Document, path: &Path| Some(steps(document.get(path)?.parse::<Dur>().ok()?.0));
     for id in found.faults.clone() {
         let mut without = found.document.clone();
         accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
@@ -128,9 +129,9 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
     // The scenario has to be long enough for a plain run to show the harm.
     let Some(settled) = runner.settle(&|| found.document.scenario().ok())? else { return Ok(()) };
     while let Some(run) = runner.judge(&|| found.document.scenario().ok())? {
-        let duration = value(&found.document, "duration").unwrap_or_default();
+        let duration = value(&found.document, &Path::scenario(ScenarioKey::DURATION)).unwrap_or_default();
         let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
-        match skip_invalid(with_step(&found.document, "duration", longer)) {
+        match skip_invalid(with_step(&found.document, &Path::scenario(ScenarioKey::DURATION), longer)) {
             Some(lengthened) if !shows(&run, &settled, sought) && longer > duration => {
                 found.document = lengthened
             }

@@ -55,8 +55,8 @@ pub(super) fn durations(
 /// lease.
 fn survival_setting(settings: &Settings) -> Option<(bool, Span)> {
     let value = |of_lock: LockKey, of_worker: WorkerKey| {
-        let is_it = |path: Path| path.is(of_lock) || path.is(of_worker);
-        settings.list().iter().find(|setting| is_it(Path::parse(&setting.key))).map(|setting| setting.value)
+        let is_it = |path: &Path| path.is(of_lock) || path.is(of_worker);
+        settings.list().iter().find(|setting| is_it(&setting.key)).map(|setting| setting.value)
     };
     value(LockKey::RENEW_DEADLINE, WorkerKey::RENEW_GIVE_UP)
         .map(|deadline| (true, deadline))

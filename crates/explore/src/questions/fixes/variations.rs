@@ -52,9 +52,9 @@ pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
 }
 
 /// Returns the path of a fault's start, or of its delay after the event that it waits for.
-fn start_of(fault: &Fault) -> String {
+fn start_of(fault: &Fault) -> Path {
     let key = if matches!(fault.at(), At::After(_)) { FaultKey::AT_PLUS } else { FaultKey::AT };
-    Path::fault(fault.id(), key).into()
+    Path::fault(fault.id(), key)
 }
 
 impl Range {
@@ -71,7 +71,7 @@ impl Range {
     /// Returns several lengths if the start of a fault varies, and all starts if its length varies.
     pub(super) fn of_choice(document: &Document, scenario: &Scenario, vary: &Vary) -> Vec<Self> {
         let is_varied =
-            |fault: &&Fault| [start_of(fault), with_length(fault, Span::ZERO).path].contains(&vary.path);
+            |fault: &&Fault| [start_of(fault), Path::fault(fault.id(), FaultKey::FOR)].contains(&vary.path);
         let fault = scenario.fault.iter().find(is_varied);
         let is_start = fault.is_some_and(|fault| start_of(fault) == vary.path);
         let Some(timed) = fault.and_then(|fault| TimedFault::new(document, fault.id()).ok()) else {
@@ -226,7 +226,7 @@ pub(super) fn varied(
     let mut strips = Vec::new();
     for (index, range) in subject.ranges.iter().enumerate() {
         let is_replaced =
-            fix.sort() == Sort::Operation || fix.changes.iter().any(|change| change.path == range.vary.path);
+            fix.sort() == Sort::Operation || fix.changes.iter().any(|change| change.path == *range.vary.path);
         let search = || {
             if is_replaced {
                 return None;

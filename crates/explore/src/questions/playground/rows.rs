@@ -85,7 +85,7 @@ impl AttackRows {
         let run = simulate(&attack.scenario().ok()?);
         let (fault, start) = (run.topology.faults.first()?, run.facts.blocks.first()?.from);
         let to = self.repair.scenario().ok()?.duration.0.max(start.since(SimTime::ZERO));
-        let vary = Vary { path: Path::fault(&fault.id, FaultKey::AT).into(), from: Span::ZERO, to };
+        let vary = Vary { path: Path::fault(&fault.id, FaultKey::AT), from: Span::ZERO, to };
         let name = match attack.get(&Path::fault(&fault.id, FaultKey::ON)) {
             Some(target) => format!("{} of {target}", fault.kind.text().title),
             None => capitalised(&fault.label()),

@@ -130,7 +130,7 @@ impl WorstCase {
         let lacks_own_runs =
             variants.is_some() && figure != Figure::RiskPause && self.experiment.own_rounds() == 0;
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
-        let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key).into());
+        let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key));
         let all = [
             (is_outage, LeftOut::Restart { loses_lock: steady.restart_loses_lock }),
             (figure == Figure::OutageSilent && client.retransmit, LeftOut::TcpBackoff),

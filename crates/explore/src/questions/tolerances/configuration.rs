@@ -82,12 +82,12 @@ impl Configuration {
     }
 
     /// Returns the keys that let the network deliver a message twice.
-    pub(super) fn duplicates(&self) -> Vec<String> {
+    pub(super) fn duplicates(&self) -> Vec<Path> {
         let network = &self.scenario.network;
         let links = network.link.iter().enumerate().filter(|(_, link)| link.duplicate.is_some());
         let all = (network.duplicate != Chance::default()).then(|| Path::network(NetworkKey::DUPLICATE));
         let links = links.map(|(nth, _)| Path::network(NetworkKey::LINK).join(&nth.to_string()));
-        links.map(|link| link.join("duplicate")).chain(all).map(String::from).collect()
+        links.map(|link| link.join("duplicate")).chain(all).collect()
     }
 
     /// Returns true if the holder releases the lock at an orderly stop.

@@ -30,7 +30,7 @@ pub(super) fn without_faults(document: &Document) -> Document {
     document
 }
 
-fn remove(document: &mut Document, path: &str) {
+fn remove(document: &mut Document, path: &Path) {
     // A key that the document does not have is as good as removed.
     let _ = document.remove(path);
 }
@@ -141,7 +141,7 @@ impl Experiment {
 
     /// Returns the keys with which the figure has no worst case. Each repeated request can leave a lock of which nobody
     /// knows, and so delay a takeover by a lease.
-    pub(super) fn unbounded_keys(&self) -> Vec<String> {
+    pub(super) fn unbounded_keys(&self) -> Vec<Path> {
         if self.figure.group() == FigureGroup::Takeover {
             self.configuration.duplicates()
         } else {

@@ -17,7 +17,7 @@ pub struct Setting {
     /// Name in the product, such as "RenewDeadline".
     pub name: &'static str,
     /// Path in the document. [`Settings::changes`] says what is written there.
-    pub key: String,
+    pub key: Path,
     pub value: Span,
     /// Range and step of a slider. Values in the range can still break a rule.
     pub least: Span,
@@ -181,7 +181,7 @@ fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
             _ => round_up(value.max(least).times(5)),
         };
         let most = limit(configuration, setting).map_or(most, |limit| limit.min(most));
-        let key = Path::of_setting(setting.key, &configuration.holder.name).into();
+        let key = Path::of_setting(setting.key, &configuration.holder.name);
         Some(Setting { name: setting.name, key, value, least, most, step, role, of_product: setting })
     };
     let mut list: Vec<Setting> = configuration.settings().into_iter().filter_map(setting).collect();
