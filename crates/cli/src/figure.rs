@@ -15,17 +15,18 @@ use crate::scenarios::{NamedDocument, file_of, load_changed, problems_error};
 pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     document.scenario().map_err(|problems| problems_error(&name, &problems))?;
-    let mut options = Options::default();
-    options.control = Some(args.control.clone());
-    options.value.clone_from(&args.value);
-    options.label.clone_from(&args.label);
-    options.caption.clone_from(&args.caption);
-    options.lanes.clone_from(&args.lanes);
-    options.view.clone_from(&args.view);
-    options.listing.clone_from(&args.listing);
-    options.number.clone_from(&args.number);
-    options.logs = Some(args.logs.to_string());
-    options.app.clone_from(&args.app);
+    let options = Options {
+        control: Some(args.control.clone()),
+        value: args.value.clone(),
+        label: args.label.clone(),
+        caption: args.caption.clone(),
+        lanes: args.lanes.clone(),
+        view: args.view.clone(),
+        app: args.app.clone(),
+        listing: args.listing.clone(),
+        number: args.number.clone(),
+        logs: Some(args.logs.to_string()),
+    };
     let files = match (&args.files_url, &args.files) {
         (Some(address), _) => Files::At(address.clone()),
         (None, Some(folder)) => Files::At(folder.to_string_lossy().replace('\\', "/")),

@@ -11,7 +11,7 @@ pub(crate) const fn tone(mark: Mark) -> Tone {
     match mark {
         Mark::NoneFound => Tone::Good,
         Mark::Damage => Tone::Bad,
-        _ => Tone::Fault,
+        Mark::LostLock | Mark::StuckLock | Mark::NotDone | Mark::GrantedTwice | Mark::Unknown => Tone::Fault,
     }
 }
 

@@ -6,7 +6,6 @@ use crate::valid_document::ValidDocument;
 
 /// The result of [`next_move`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct MadeMove {
     pub document: ValidDocument,
     pub lost: Lost,

@@ -18,7 +18,6 @@ pub enum Grip {
 
 /// A gesture in progress. Only the [`Editor`](crate::Editor) can change it.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Hand {
     pub grip: Grip,
     /// The state at the beginning.

@@ -11,7 +11,6 @@ use crate::valid_document::ValidDocument;
 
 /// A fault that is picked up.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct NewFault {
     pub fault: PickedFault,
     /// The revision that gets the fault, unless it [replaces](Self::replaces_on) another one. The sizes follow from its run.

@@ -22,7 +22,6 @@ const OTHER_OPTIONS: [&str; 12] = [
 
 /// The text of a code block, in its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Block {
     /// Names and values of the lines `name = "value"` before the first section of a document.
     pub options: Vec<(String, String)>,

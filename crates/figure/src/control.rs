@@ -16,7 +16,6 @@ const ORIGINAL: &str = "original";
 
 /// A position of a control.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Value {
     /// The value in the syntax of documents: `15s`, `fenced-row`.
     pub written: String,

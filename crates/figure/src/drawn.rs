@@ -4,7 +4,6 @@ use crate::{Drawing, Figure, Files};
 
 /// The HTML of a figure, with the warnings for its author.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Drawn {
     /// The result of [`Drawing::finish`].
     pub html: String,

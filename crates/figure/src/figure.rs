@@ -4,9 +4,7 @@ use document::{Document, DurRange, hint};
 use kernel::{ProcessId, SimTime};
 use scenario::link::Link;
 use scenario::{Group, Run, Tone, VerdictNumber};
-use timeline::svg::{
-    CompactTexts, Theme, compact, compact_layout, compact_logs, compact_svg_with, with_link,
-};
+use timeline::svg::{CompactTexts, Theme, compact, compact_layout, compact_logs, compact_svg, with_link};
 use timeline::{Frame, View};
 
 use crate::control::{Control, Value, Values};
@@ -52,7 +50,6 @@ pub struct Figure {
 
 /// The figure at one position of its control.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Picture {
     /// Value of the control.
     pub value: Value,
@@ -234,14 +231,17 @@ impl Figure {
     pub fn svg(&self) -> Result<String, String> {
         let result = self.run(&self.start)?;
         let (document, run) = &result;
-        let mut texts = CompactTexts::default();
-        if !self.control.path.is_empty() {
-            texts.title = format!("{} {}", self.label(), self.start.text);
-        }
-        texts.summary = sentence(run, self.number);
-        texts.listing = listing::lines(&self.listed, document, run);
-        texts.has_logs = self.has_logs;
-        let svg = compact_svg_with(run, &texts, &self.frame, WIDTHS[0], Theme::Both);
+        let texts = CompactTexts {
+            title: if self.control.path.is_empty() {
+                String::new()
+            } else {
+                format!("{} {}", self.label(), self.start.text)
+            },
+            summary: sentence(run, self.number),
+            listing: listing::lines(&self.listed, document, run),
+            has_logs: self.has_logs,
+        };
+        let svg = compact_svg(run, &texts, &self.frame, WIDTHS[0], Theme::Both);
         Ok(with_link(&svg, &self.draw(&self.start, &result).link))
     }
 

@@ -24,7 +24,6 @@ pub const FILES: [(&str, &str); 2] = [("fencepost-figure.css", STYLES), ("fencep
 
 /// Place of the [`FILES`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Files {
     /// In the figure's HTML.
     Inline,

@@ -36,7 +36,7 @@ pub(crate) fn lines(workers: &[String], document: &Document, run: &Run) -> Vec<L
     }
     for program in programs(document, &run.scenario) {
         if program.workers.iter().any(|worker| workers.contains(worker)) {
-            lines.push(ListingLine::new(program.heading(), false));
+            lines.push(ListingLine { text: program.heading(), is_marked: false });
             lines.extend(numbered(&program, run));
         }
     }
@@ -56,7 +56,7 @@ fn numbered(program: &Program, run: &Run) -> Vec<ListingLine> {
         if !paused.is_empty() {
             let _ = write!(text, "{INDENT}← {} paused", join_words(&paused, "and"));
         }
-        lines.push(ListingLine::new(text, !paused.is_empty()));
+        lines.push(ListingLine { text, is_marked: !paused.is_empty() });
     }
     lines
 }

@@ -4,7 +4,6 @@ use document::hint;
 
 /// Options of a figure, as texts. They have the same names as attributes, in code blocks and on the command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Options {
     /// `PATH=FROM..TO`, `PATH=ONE,OTHER`, `fence` or `none`. Default: `none`.
     pub control: Option<String>,

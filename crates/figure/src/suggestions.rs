@@ -9,7 +9,6 @@ use crate::range::Unit;
 
 /// A control that suits a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Suggestion {
     /// Name for a list, such as "Lease". No other suggestion for the document has it.
     pub label: String,

@@ -12,7 +12,6 @@ use super::host_events::{object, verdict};
 const POSITIONS: usize = 150;
 
 /// A figure with one control.
-#[non_exhaustive]
 pub struct ControlFigure {
     figure: Figure,
     positions: Vec<Value>,

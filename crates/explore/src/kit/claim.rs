@@ -11,7 +11,6 @@ use crate::kit::outcome::{Failure, Outcome};
 
 /// A statement about a set of runs, and how it is known.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Claim {
     /// Edits of the user's document, such as those of a remedy. The claim is about the edited document.
     pub subject: Vec<ValueChange>,
@@ -28,7 +27,6 @@ pub struct Claim {
 
 /// The runs that a claim is about. Unless a search says otherwise, each continues until it has settled.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Scope {
     pub varied: Varied,
     /// Smallest and largest size of the fault, or value of the duration. `None` if it has or keeps one size.
@@ -43,7 +41,6 @@ pub struct Scope {
 
 /// Difference between the runs of a scope.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Varied {
     /// There is one run.
     Nothing,
@@ -57,7 +54,6 @@ pub enum Varied {
 
 /// A fault that a search adds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum AddedFault {
     /// A pause of the holder, at any point.
     Pause,
@@ -103,7 +99,6 @@ pub enum Extent {
 
 /// Property of the runs in a scope.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Statement {
     /// No run [has](Failure::occurs_in) this failure.
     Never(Failure),
@@ -121,7 +116,6 @@ pub enum Statement {
 
 /// Source of the knowledge.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Basis {
     /// An argument covers every run of the scope.
     Proven,
@@ -133,7 +127,6 @@ pub enum Basis {
 
 /// A circumstance of an [added fault](Varied::Added) that its kind does not imply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Condition {
     /// The server on the holder's host crashes at the same time.
     ServerCrashes,
@@ -146,7 +139,6 @@ pub enum Condition {
 
 /// A difference between the user's document and the runs of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum LeftOut {
     /// The key, process or step at this path.
     Part(Path),
@@ -167,7 +159,6 @@ pub enum LeftOut {
 
 /// A run that the user can open.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub enum Witness {
     /// Further edits of the claim's subject.
     Changes(Vec<ValueChange>),

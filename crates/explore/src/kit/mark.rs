@@ -7,7 +7,6 @@ use super::violation::Harm;
 
 /// The result of one system under one kind of fault. Of two marks, a cell has the greater one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
 pub enum Mark {
     /// The search is complete, and has found none of the others.
     NoneFound,

@@ -53,7 +53,6 @@ pub struct LongestSafe {
 
 /// Result for pauses that begin before a message leaves, if the document's pause begins before an input, or the reverse.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct OtherPoint {
     pub is_before_send: bool,
     /// True if the shortest harmful pause has this point.

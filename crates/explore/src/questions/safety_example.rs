@@ -9,7 +9,6 @@ use crate::questions::safety::Safety;
 
 /// Changes of a document after which its plain run is unsafe.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct SafetyExample {
     /// They turn off the document's faults, add another one, and set `duration` if necessary.
     pub changes: Vec<ValueChange>,

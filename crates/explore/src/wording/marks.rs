@@ -11,7 +11,6 @@ pub(super) const OWN_RETRY: &str = "A holder that gets no answer from its store 
 
 /// A cell in words, for a reader who has selected it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct CellText {
     pub mark: Mark,
     /// True if the scenario as it is has a better result.

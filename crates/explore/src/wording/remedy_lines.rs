@@ -10,7 +10,6 @@ use crate::questions::fixes::{FailedRun, Fix, Fixes, Purpose};
 
 /// A fix in a few short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct RemedyLines {
     /// Imperative, with the names of the product's settings: "Raise the lease to 20 s (lockAtMostFor)".
     pub heading: String,

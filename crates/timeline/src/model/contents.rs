@@ -4,7 +4,6 @@ use crate::model::{EmptyReceipt, Layout, Mark, Point, Receipt, Rect};
 
 /// A store's fence while it has one number. The higher the number, the higher the part.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct FencePart {
     pub lane: usize,
     pub rect: Rect,

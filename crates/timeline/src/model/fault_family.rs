@@ -6,7 +6,6 @@ use crate::model::Hue;
 
 /// A group of kinds of fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum FaultFamily {
     Pause,
     Clock,

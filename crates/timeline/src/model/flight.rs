@@ -69,7 +69,6 @@ pub(crate) fn poses(write: TravellingWrite) -> [(Span, Pose); 4] {
 
 /// A write that is on its way.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Flight {
     /// Index in [`Facts::writes`](scenario::Facts::writes).
     pub write: usize,

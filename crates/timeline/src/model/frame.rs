@@ -9,7 +9,6 @@ use crate::model::fault_sides::is_shown_on;
 
 /// Level of detail of a layout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub enum Detail {
     /// Leases, beliefs, faults, the stores' data, and the events that are steps of the focus. Only what the steps talk
     /// about has labels.
@@ -24,7 +23,6 @@ pub enum Detail {
 /// The part of a run that a picture shows. It is a value of its own, so that a page can keep it while the run
 /// changes.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Frame {
     pub view: View,
     /// Interval that is magnified if it would be less than 8 pixels wide.

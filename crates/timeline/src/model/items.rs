@@ -6,7 +6,6 @@ use crate::model::{Hue, Point, Rect};
 
 /// Lane with the leases of a lock.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct LockLane {
     /// Index in [`Terms::locks`](scenario::terms::Terms::locks).
     pub lock: usize,
@@ -24,7 +23,6 @@ impl LockLane {
 /// Interval in which one worker was the last to write to a store. Without every detail, the bar of the first repeated
 /// effect lasts until the end, because no later write takes it back.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct DataBar {
     pub lane: usize,
     pub rect: Rect,
@@ -79,7 +77,6 @@ pub struct SkewGap {
 
 /// The number of a step in the picture.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct StepBadge {
     /// Index in [`Focus::steps`](scenario::Focus::steps).
     pub step: usize,
@@ -146,7 +143,6 @@ pub(crate) struct SharedLane {
 
 /// Tells of events before or after the view, or in folded lanes.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Marker {
     /// Instant of the nearest damage, or else of the nearest other event.
     pub at: SimTime,

@@ -48,7 +48,6 @@ const LINKS_TRIED: usize = 6;
 
 /// A message in the picture.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Arrow {
     pub message: Message,
     /// The part of its way that is in view.
@@ -60,7 +59,6 @@ pub struct Arrow {
 
 /// The entries that a server stores at one instant.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Chip {
     pub lane: usize,
     /// Index in [`ServerLogs::writes`](scenario::logs::ServerLogs::writes).
@@ -80,7 +78,6 @@ pub struct Chip {
 
 /// The instant at which a leader commits entries.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct CommitMark {
     pub lane: usize,
     /// Index in [`ServerLogs::commits`](scenario::logs::ServerLogs::commits).

@@ -12,7 +12,6 @@ const GROUPS_MAX: usize = 4;
 
 /// One accepted item, or several that would collide.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Receipt {
     pub lane: usize,
     pub rect: Rect,
@@ -33,7 +32,6 @@ impl Receipt {
 
 /// An item that no worker will write, or several that have no room for one each.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct EmptyReceipt {
     pub lane: usize,
     pub rect: Rect,

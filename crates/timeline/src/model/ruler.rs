@@ -30,7 +30,6 @@ pub struct ClockLine {
 
 /// A number on a ruler.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Reading {
     /// The reading in microseconds. A correct clock reads the true time.
     pub micros: i64,

@@ -5,7 +5,6 @@ use crate::model::{Layout, MessageArrow, Point, Rect};
 
 /// Role of a running server that is no candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Role {
     /// The leader of the newest term, or the newest primary.
     Leader,
@@ -17,7 +16,6 @@ pub enum Role {
 
 /// Interval in which a server had a role.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct RoleBar {
     pub lane: usize,
     pub rect: Rect,

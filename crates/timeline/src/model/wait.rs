@@ -4,7 +4,6 @@ use crate::model::{Label, Layout, Rect};
 
 /// A part of the wait that the summary is about.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct WaitBar {
     pub rect: Rect,
     /// Its length and its reason, for a tooltip.

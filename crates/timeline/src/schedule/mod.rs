@@ -25,7 +25,6 @@ const STAGE_MIN: Span = Span::from_millis(1_600);
 
 /// The two lines that replace the verdict during a playback.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Caption {
     pub sentence: String,
     pub note: String,
@@ -54,7 +53,6 @@ impl Caption {
 
 /// State of a playback.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Moment {
     /// Position of the playhead.
     pub at: SimTime,

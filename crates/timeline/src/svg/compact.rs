@@ -25,7 +25,6 @@ const LISTING_LINE: f64 = 19.0;
 
 /// The texts around the compact picture in a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CompactTexts {
     /// Text above the picture; may be empty.
     pub title: String,
@@ -39,18 +38,10 @@ pub struct CompactTexts {
 
 /// A line of a listing below a picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ListingLine {
     pub text: String,
     /// True if the line is highlighted.
     pub is_marked: bool,
-}
-
-impl ListingLine {
-    /// Creates a line.
-    pub fn new(text: String, is_marked: bool) -> Self {
-        Self { text, is_marked }
-    }
 }
 
 /// Returns the compact layout of a run, as high as `height` if its lanes can be fitted to that.
@@ -101,14 +92,8 @@ fn add_logs(image: &mut SvgImage, run: &Run, frame: &Frame) {
     }
 }
 
-/// Returns the compact picture of a run as an SVG file, above a summary.
-pub fn compact_svg(run: &Run, summary: &str, frame: &Frame, width: f64, theme: Theme) -> String {
-    let texts = CompactTexts { summary: summary.to_owned(), ..CompactTexts::default() };
-    compact_svg_with(run, &texts, frame, width, theme)
-}
-
 /// Returns the compact picture of a run as an SVG file, between texts.
-pub fn compact_svg_with(run: &Run, texts: &CompactTexts, frame: &Frame, width: f64, theme: Theme) -> String {
+pub fn compact_svg(run: &Run, texts: &CompactTexts, frame: &Frame, width: f64, theme: Theme) -> String {
     let mut image = SvgImage::empty(&SvgOptions { width, theme, view: None });
     let layout = compact_layout(run, frame, image.width - 2.0 * MARGIN, None);
     image.height = MARGIN;

@@ -20,9 +20,7 @@ use scenario::Run;
 use crate::model::{Frame, View};
 
 pub use colours::colour_rules;
-pub use compact::{
-    CompactTexts, ListingLine, compact, compact_layout, compact_logs, compact_svg, compact_svg_with,
-};
+pub use compact::{CompactTexts, ListingLine, compact, compact_layout, compact_logs, compact_svg};
 use image::SvgImage;
 pub use now::{NOW_WIDTH, now};
 pub use preview::{PREVIEW_WIDTHS, introduction, preview, preview_layout};

@@ -214,8 +214,7 @@ fn each_suggested_control_starts_at_the_documents_own_run() {
         let suggestions = figure::controls(&document);
         for (nth, suggestion) in suggestions.iter().enumerate() {
             assert!(suggestions[..nth].iter().all(|other| other.label != suggestion.label), "{suggestion:?}");
-            let mut options = Options::default();
-            options.control = Some(suggestion.control.clone());
+            let options = Options { control: Some(suggestion.control.clone()), ..Options::default() };
             let figure = Figure::of(document.clone(), &options)
                 .unwrap_or_else(|why| panic!("{}, {suggestion:?}: {why}", own.scenario.title));
             assert_eq!(figure.run(figure.start()).unwrap().1.verdict, own.verdict, "{suggestion:?}");

@@ -45,7 +45,7 @@ fn CommonChip(fault: CommonFault) -> impl IntoView {
         CommonFault::ClockSkew => FaultFamily::Clock,
         CommonFault::Failover => FaultFamily::Crash,
         CommonFault::Partition => FaultFamily::Network,
-        _ => FaultFamily::Pause,
+        CommonFault::Pause => FaultFamily::Pause,
     };
     view! { <Chip family fault=PickedFault::Common(fault) about=fault.about() add attr:data-add=fault.name() attr:data-icon=fault.name() /> }
 }

@@ -47,8 +47,7 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             UnneededCardSearch::new(&parse(document)?, PlaygroundGoal::ALL[*goal].cards).map_err(text)?,
         ),
         Task::Figure { link, control, app } => {
-            let mut options = Options::default();
-            (options.control, options.app) = (Some(control.clone()), app.clone());
+            let options = Options { control: Some(control.clone()), app: app.clone(), ..Options::default() };
             Box::new(Drawing::new(Figure::new(&Link::parse(link)?, &options)?, Drawing::FRAMES)?)
         }
         Task::LockCell { document, fence, place, extensions } => {

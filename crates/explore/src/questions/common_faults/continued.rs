@@ -15,7 +15,6 @@ const STEPS_MAX: u64 = 500_000;
 
 /// The duration with which a scenario has its result.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Continued {
     pub duration: Span,
     /// `None` if the run was not simulated, or is too long to simulate while someone waits.

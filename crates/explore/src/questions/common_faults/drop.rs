@@ -13,7 +13,6 @@ use crate::kit::timed_fault::{span, steps};
 
 /// A fault that has no target, start or size yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum PickedFault {
     /// Gets a size that follows from the lease.
     Common(CommonFault),
@@ -40,7 +39,6 @@ pub struct FaultDrop {
 
 /// The result of a drop.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Dropped {
     pub document: Document,
     /// Id of the new fault.

@@ -11,7 +11,6 @@ use crate::kit::outcome::{Failure, Outcome};
 
 /// A [`SearchResult`] with its meaning for the workers' program.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct SearchAnswer {
     pub result: SearchResult,
     /// True if the faults that were found show a flaw of the lock or the fence, and not only a repeated write.

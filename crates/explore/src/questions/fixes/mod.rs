@@ -304,7 +304,6 @@ pub struct FailedRun {
 
 /// Reason for which a run fails.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Origin {
     /// The fix creates the failure.
     New,

@@ -11,7 +11,6 @@ use crate::kit::outcome::Failure;
 
 /// The question that a fix answers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Purpose {
     /// A correction, a duration or another lock makes the incident rarer or shorter.
     Prevent,

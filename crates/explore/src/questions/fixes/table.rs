@@ -19,7 +19,6 @@ use crate::questions::locks::{LockFault, Shown};
 /// The remedies of a [`FixSearch`](super::FixSearch) against faults. That of [`FixSearch::table`](super::FixSearch::table)
 /// has no rows if there is nothing to repair.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct FixTable {
     pub columns: Vec<FixColumn>,
     /// The scenario as it is, and then at most six remedies. A search only adds rows at the end.
@@ -45,7 +44,6 @@ pub struct FixTable {
 
 /// A column of a [`FixTable`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum FixColumn {
     /// The first run that went wrong.
     ThisRun,
@@ -64,7 +62,6 @@ pub enum FixColumn {
 
 /// A row of a [`FixTable`].
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct FixTableRow {
     /// Index into [`Fixes::fixes`](super::Fixes::fixes) at the same state of the search; `None` for the scenario as it is.
     pub fix: Option<usize>,
@@ -77,7 +74,6 @@ pub struct FixTableRow {
 
 /// The result of a cell, the worst one last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
 pub enum CellResult {
     Holds,
     /// The cell was not tried, its budget has run out, or a run has not settled.
@@ -91,7 +87,6 @@ pub enum CellResult {
 
 /// One remedy against one fault.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct FixCell {
     pub result: CellResult,
     /// The failure that the cell is about.

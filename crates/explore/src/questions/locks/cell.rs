@@ -23,7 +23,6 @@ use crate::kit::violation::Harm;
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Cell {
     pub fault: LockFault,
     pub data: Data,

@@ -9,7 +9,6 @@ use crate::kit::sweep::Survey;
 
 /// A column of a [`LockTable`](crate::LockTable).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum LockFault {
     Pause,
     Partition,

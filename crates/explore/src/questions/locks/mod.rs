@@ -43,7 +43,6 @@ use crate::kit::catalogue::Lengths;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct LockTable {
     pub setup: LockSetup,
     pub rows: Vec<LockRow>,

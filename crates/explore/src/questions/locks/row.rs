@@ -36,7 +36,6 @@ pub enum Obstacle {
 
 /// A lock with the job and the stores of its table.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct LockRow {
     /// Name of the [preset](crate::presets), or [`LockTable::OWN`](crate::LockTable::OWN).
     pub lock: String,

@@ -25,7 +25,6 @@ const JOB_UNCUT: Span = Span::from_secs(60);
 
 /// Everything that is the same in the rows of a table. The user's own row keeps its own job and lease.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct LockSetup {
     pub lease: Span,
     /// Time for which the job works.

@@ -10,7 +10,6 @@ const LONGER_LEASE: Span = Span::from_secs(20);
 
 /// A repair that can be switched on and off.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum RepairCard {
     Check,
     LongerLease,

@@ -23,7 +23,6 @@ pub const PLAYGROUND: &str = "playground";
 
 /// Something to achieve by changing the playground's story.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct PlaygroundGoal {
     /// Name in links.
     pub name: &'static str,

@@ -12,7 +12,6 @@ use crate::questions::counterexample::{Bounds, CounterexampleSearch, SearchAnswe
 
 /// Result of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum AttemptOutcome {
     /// Even without a fault, only this many customers are charged.
     Incomplete(usize),
@@ -27,7 +26,6 @@ pub enum AttemptOutcome {
 
 /// An attempt with its judgement.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Attempt {
     pub outcome: AttemptOutcome,
     /// The document of the run that defeats the attempt; without such a run, the document without faults.

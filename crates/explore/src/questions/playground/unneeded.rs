@@ -7,7 +7,6 @@ use super::{AttemptOutcome, RepairCard, RepairSearch};
 /// Switches off one card after another, and leaves it off if a [`RepairSearch`] still finds nothing. So the repair
 /// holds without all the cards of the result at once.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct UnneededCardSearch {
     /// The repair without the cards in `unneeded`.
     repair: Document,

@@ -75,7 +75,6 @@ pub(crate) enum WithoutFault {
 
 /// Least time from the stop of a holder that is cut off to the takeover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Margin {
     /// Zero if two workers can act at once.
     pub time: Span,
