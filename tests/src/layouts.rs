@@ -24,10 +24,10 @@ pub fn texts(layout: &Layout) -> Vec<&str> {
 
 pub fn bars(layout: &Layout) -> Vec<Rect> {
     let painted = layout.data.iter().filter(|bar| bar.is_painted()).map(|bar| bar.rect);
-    let data = painted.chain(layout.receipts().map(|receipt| receipt.rect));
-    let roles = layout.roles().map(|bar| bar.rect);
+    let data = painted.chain(layout.receipts.iter().map(|receipt| receipt.rect));
+    let roles = layout.servers.roles.iter().map(|bar| bar.rect);
     let leases =
-        layout.leases.iter().map(|bar| bar.rect).chain(data.chain(layout.work_after_loss().copied()));
+        layout.leases.iter().map(|bar| bar.rect).chain(data.chain(layout.work_after_loss.iter().copied()));
     let candidates = layout.candidates.iter().map(|bar| bar.rect);
     roles.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
 }
@@ -79,7 +79,7 @@ pub fn fault_defects(layout: &Layout) -> Vec<String> {
 
 /// Checks a layout that has all of a run's damage in view.
 pub fn receipt_defects(run: &Run, layout: &Layout) -> Vec<String> {
-    let (mut defects, all): (_, Vec<_>) = (Vec::new(), layout.receipts().collect());
+    let (mut defects, all): (_, Vec<_>) = (Vec::new(), layout.receipts.iter().collect());
     // The verdict also counts a lost update as a duplicate. Its store keeps the bar.
     let is_of_bar = |write: &&Write| run.terms.store(write.store).is_some_and(|store| !store.adds_effects());
     let in_bars: u64 = run.facts.writes.iter().filter(is_of_bar).map(|write| write.duplicates).sum();

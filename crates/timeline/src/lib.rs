@@ -35,7 +35,7 @@ pub use model::{
     Flight, FlightPath, Fold, Frame, Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout,
     LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone,
     Marker, MessageArrow, Options, PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene,
-    SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption,
+    ServerItems, SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption,
     colour_style, cone, describe, describe_receipts, in_flight, lock_caption, messages, role_caption,
     round_step, text_width, tone_style,
 };

@@ -90,7 +90,7 @@ fn no_two_labels_cover_each_other_at_any_width() {
 fn a_stale_write_ends_at_the_fence_that_refused_it() {
     let layout = billing(1_000.0);
     let refused = layout.marks.iter().find(|mark| mark.tone == MarkTone::Stopped).expect("a rejected write");
-    let fence = layout.fence_parts().find(|part| part.rect.right() > refused.centre.x).expect("a fence");
+    let fence = layout.fence_parts.iter().find(|part| part.rect.right() > refused.centre.x).expect("a fence");
     assert_eq!((refused.area().bottom(), fence.token), (fence.rect.y, 12));
     assert_eq!(refused.origin.map(|origin| layout.scale.at(origin.x)), Some(ms(19_040)));
 }

@@ -41,7 +41,7 @@ fn after_loss(builder: &mut LayoutBuilder<'_>, work: WorkAfterLoss) {
     }
     let (top, bottom) = row(&lane, builder.sizes.belief);
     let rect = Rect::span(x0, top, x1, bottom);
-    builder.layout.contents.work_after_loss.push(rect);
+    builder.layout.work_after_loss.push(rect);
     builder.space.occupy(Obstacle::Bar, rect);
     let long =
         if builder.scene.terms.is_queue { "works on without the lease" } else { "works on without the lock" };

@@ -8,10 +8,8 @@ use scenario::facts::{Block, Facts};
 use crate::build::named_holds::NamedHolds;
 use crate::lanes::{Geometry, Lanes};
 use crate::model::axis::LABEL_OVERHANG;
-use crate::model::contents::Contents;
 use crate::model::options::Sizes;
 use crate::model::servers::ServerItems;
-use crate::model::wait::WaitRow;
 use crate::model::{
     Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene, View,
     axis, text_width,
@@ -51,7 +49,7 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 }
 
 impl<'a> LayoutBuilder<'a> {
-    pub(super) fn new(scene: &'a Scene<'a>, Geometry { options, scale, sizes, lanes }: Geometry) -> Self {
+    pub(super) fn new(scene: &'a Scene<'a>, Geometry { options, scale, sizes, mut lanes }: Geometry) -> Self {
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
         let mut layout = Layout {
             options,
@@ -70,10 +68,16 @@ impl<'a> LayoutBuilder<'a> {
             steps: Vec::new(),
             lease_ends: Vec::new(),
             folds: Vec::new(),
-            shared: lanes.shared.clone(),
+            shared: std::mem::take(&mut lanes.shared),
             servers: ServerItems::default(),
-            wait: WaitRow::default(),
-            contents: Contents::default(),
+            wait_bars: Vec::new(),
+            wait_labels: Vec::new(),
+            receipts: Vec::new(),
+            empty_receipts: Vec::new(),
+            arrows_to_receipts: Vec::new(),
+            replays: Vec::new(),
+            fence_parts: Vec::new(),
+            work_after_loss: Vec::new(),
             markers: Vec::new(),
             outcomes: None,
             hosts: Vec::new(),

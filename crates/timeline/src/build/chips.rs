@@ -64,7 +64,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: &Run) {
     for write in pale {
         chip(builder, &shown, write);
     }
-    builder.layout.servers.protocol.chips.reverse();
+    builder.layout.servers.chips.reverse();
     for write in writes {
         replacement(builder, &shown, &logs.writes[write]);
     }
@@ -128,13 +128,14 @@ fn commit_mark(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize)
         centre,
         hue,
         is_strong: entry.decides_grant(),
+        text: String::new(),
         width: SMALL_COMMIT,
     };
     if !mark.is_strong {
-        return builder.layout.servers.protocol.commits.push((mark, String::new()));
+        return builder.layout.servers.commits.push(mark);
     }
     let (area, text) = fit(builder, centre, texts(builder, run, entry, true), true, CHIP_HEIGHT);
-    let is_first = builder.layout.servers.protocol.commits.iter().all(|(earlier, _)| !earlier.is_strong);
+    let is_first = builder.layout.servers.commits.iter().all(|earlier| !earlier.is_strong);
     let waiting = entry.lease.map(|lease| &run.facts.leases[lease]).filter(|lease| lease.granted > *at);
     let queued = waiting.map(|lease| format!("committed: {} is queued", run.name(lease.worker)));
     let labels: &[&str] = match &queued {
@@ -145,7 +146,7 @@ fn commit_mark(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize)
         None => &[],
     };
     builder.label_event(area, hue, if is_first { 1 } else { 2 }, labels);
-    builder.layout.servers.protocol.commits.push((CommitMark { width: area.w, ..mark }, text));
+    builder.layout.servers.commits.push(CommitMark { width: area.w, text, ..mark });
 }
 
 fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
@@ -155,7 +156,7 @@ fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
         if shown.named.is_none() {
             let (rect, text) = fit(builder, centre, vec!["snapshot".to_owned()], false, NARROW);
             let (hue, is_strong, is_hollow, is_committed) = (Hue::Plain, false, false, true);
-            builder.layout.servers.protocol.chips.push(Chip {
+            builder.layout.servers.chips.push(Chip {
                 lane,
                 write: index,
                 rect,
@@ -176,7 +177,7 @@ fn chip(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, index: usize) {
     }
     let (hue, is_strong, is_hollow) = (hue_of(builder, entry), entry.decides_grant(), entry.never_commits());
     let (rect, text) = fit(builder, centre, texts, is_strong, NARROW);
-    builder.layout.servers.protocol.chips.push(Chip {
+    builder.layout.servers.chips.push(Chip {
         lane,
         write: index,
         rect,
@@ -219,7 +220,7 @@ fn replacement(builder: &mut LayoutBuilder<'_>, shown: &Shown<'_>, write: &LogWr
     let Some(stored) = own_writes.last() else { return };
     let entry = shown.entry(entry);
     let (hue, start) = (hue_of(builder, entry), Point { x: builder.layout.scale.x_within(stored.at), ..end });
-    builder.layout.servers.protocol.replacements.push((start, end, hue));
+    builder.layout.servers.replacements.push((start, end, hue));
     let owner = entry.worker.map_or("an".to_owned(), |worker| possessive(run.name(worker)));
     let texts = [&*format!("{owner} entry is replaced"), "replaced"];
     let priority = if entry.decides_grant() { 1 } else { 3 };

@@ -40,12 +40,12 @@ pub(super) fn add_part(
     let foot = store.data.y - ABOVE_DATA;
     let rect = Rect::span(x0, foot - ((foot - store.wall) * height_share(token, levels)).round(), x1, foot);
     let part = FencePart { lane: store.index, rect, token };
-    match builder.layout.contents.fence.last_mut() {
+    match builder.layout.fence_parts.last_mut() {
         // A part of less than a pixel gives way to the next one.
         Some(last) if last.lane == store.index && last.rect.w < 1.0 && x0 - last.rect.right() < 1.0 => {
             *last = FencePart { rect: Rect::span(last.rect.x, rect.y, x1, foot), ..part };
         }
-        _ => builder.layout.contents.fence.push(part),
+        _ => builder.layout.fence_parts.push(part),
     }
     builder.space.occupy(Obstacle::Solid, rect);
     rect.y
@@ -53,6 +53,6 @@ pub(super) fn add_part(
 
 /// Returns the height at which a write meets the store's check.
 pub(super) fn top_at(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, x: f64) -> f64 {
-    let mut parts = builder.layout.contents.fence.iter();
+    let mut parts = builder.layout.fence_parts.iter();
     parts.rfind(|part| part.lane == store.index && part.rect.x <= x).map_or(store.wall, |part| part.rect.y)
 }

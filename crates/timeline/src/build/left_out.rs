@@ -108,7 +108,7 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         .filter(|write| scene.is_damaged_by(write) && !is_drawn(write.store, write.at));
     let is_in_shared_lane = |block: &Block| {
         let mut servers =
-            builder.lanes.shared.iter().map(|lane| &scene.topology.members[lane.server.index()]);
+            builder.layout.shared.iter().map(|lane| &scene.topology.members[lane.server.index()]);
         !matches!(block.target, FaultTarget::Links(_))
             && builder.x(block.from).is_some()
             && servers.any(|server| block.affects(server.process, server.host))

@@ -40,7 +40,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>, run: Option<&Run>) {
             label_grant(builder, run, &arrow);
         }
         label_lost_answer(builder, &arrow);
-        builder.layout.servers.protocol.arrows.push(arrow);
+        builder.layout.servers.arrows.push(arrow);
     }
 }
 
@@ -85,7 +85,7 @@ fn with_room(builder: &LayoutBuilder<'_>, run: &Run) -> Vec<Message> {
 /// Returns the area that the messages of a process leave and enter. The first lane of a lock stands for folded servers.
 fn terminal(builder: &LayoutBuilder<'_>, process: ProcessId, topic: Topic) -> Option<Rect> {
     let group = builder.scene.topology.members.get(process.index())?.group;
-    let shared = builder.lanes.shared.iter().find(|lane| lane.server == process);
+    let shared = builder.layout.shared.iter().find(|lane| lane.server == process);
     let is_asked_server = group == Group::LockService && topic == Topic::Request;
     let lane = match (builder.lane(process), shared) {
         (Some((_, lane)), _) => lane,
@@ -145,7 +145,7 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
         return;
     }
     let Some(entry) = message.missing_entry(run) else { return };
-    let mut earlier = builder.layout.servers.protocol.arrows.iter().map(|arrow| arrow.message);
+    let mut earlier = builder.layout.servers.arrows.iter().map(|arrow| arrow.message);
     if earlier.any(|other| other.to == message.to && other.missing_entry(run).is_some()) {
         return;
     }
@@ -166,8 +166,7 @@ fn label_refusal(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, l
 
 /// Names the first answer that leaves with the commit of its grant.
 fn label_grant(builder: &mut LayoutBuilder<'_>, run: &Run, &Arrow { message, line, hue, .. }: &Arrow) {
-    let first_commit =
-        builder.layout.servers.protocol.commits.iter().map(|(mark, _)| mark).find(|mark| mark.is_strong);
+    let first_commit = builder.layout.servers.commits.iter().find(|mark| mark.is_strong);
     let Some(commit) = first_commit.map(|mark| &run.logs().commits[mark.commit]) else { return };
     let is_grant = message.topic == Topic::Request && message.prominence == Prominence::Strong;
     if !is_grant || (message.from, message.sent) != (commit.leader, commit.at) {

@@ -6,10 +6,9 @@ use scenario::facts::{Write, WriteKind};
 
 use crate::build::builder::LayoutBuilder;
 use crate::build::stores::StoreLane;
-use crate::model::contents::Contents;
 use crate::model::labels::width;
 use crate::model::receipt::Items;
-use crate::model::{Captions, EmptyReceipt, Hue, LabelStyle, Mark, Point, Receipt, Rect};
+use crate::model::{Captions, EmptyReceipt, Hue, LabelStyle, Layout, Mark, Point, Receipt, Rect};
 use crate::placement::{HALF_LINE, Obstacle, REQUIRED, beside};
 
 /// Distance between two receipts, and between the rows.
@@ -131,11 +130,7 @@ fn empty_receipts(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     for text in texts {
         rect = Rect { x: rect.right() + GAP, w: text_width(builder, text) + 2.0 * PADDING, ..rect };
         builder.space.occupy(Obstacle::Solid, rect);
-        builder.layout.contents.empty_receipts.push(EmptyReceipt {
-            lane: store.index,
-            rect,
-            text: text.clone(),
-        });
+        builder.layout.empty_receipts.push(EmptyReceipt { lane: store.index, rect, text: text.clone() });
     }
     let all = start.with(&rect);
     builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &["never written"], &|width| {
@@ -161,7 +156,7 @@ fn receipt(
     if let Some(from) = original.filter(|from| from.x < rect.x) {
         builder.space.occupy(Obstacle::Solid, Rect::span(from.x, rect.y, rect.x, rect.centre().y));
     }
-    builder.layout.contents.receipts.push(Receipt {
+    builder.layout.receipts.push(Receipt {
         lane: store.index,
         rect,
         hue: items.writer.map_or(Hue::Plain, |writer| builder.hue(writer)),
@@ -200,14 +195,14 @@ pub(super) fn point_to_first(
 ) {
     let Some(first) = first_receipt(builder, store, item, at) else { return };
     let y = row(store, true).bottom() - GAP;
-    builder.layout.contents.replays.push([mark, Point { y, ..mark }, Point { y, ..first }, first]);
+    builder.layout.replays.push([mark, Point { y, ..mark }, Point { y, ..first }, first]);
     builder.space.occupy(Obstacle::Line, Rect::span(first.x, first.y, mark.x, y));
 }
 
 /// Adds the pale arrow of a write that begins a receipt, if the picture is wide and has few of those. Labels can cover it.
 pub(super) fn add_arrow(builder: &mut LayoutBuilder<'_>, mark: Mark) {
-    let Contents { receipts, arrows, .. } = &mut builder.layout.contents;
-    let has_room = receipts.len() <= ARROWS_MAX && builder.layout.options.captions != Captions::Above;
+    let Layout { receipts, arrows_to_receipts: arrows, options, .. } = &mut builder.layout;
+    let has_room = receipts.len() <= ARROWS_MAX && options.captions != Captions::Above;
     let begins = |receipt: &Receipt| receipt.lane == mark.lane && receipt.items.from == mark.at;
     if has_room && receipts.iter().any(begins) && arrows.iter().all(|other| other.centre != mark.centre) {
         arrows.push(mark);
@@ -220,12 +215,7 @@ fn in_row<'a>(
     lane: usize,
     are_repeats: bool,
 ) -> impl Iterator<Item = &'a Receipt> {
-    builder
-        .layout
-        .contents
-        .receipts
-        .iter()
-        .filter(move |one| one.lane == lane && (one.repeated > 0) == are_repeats)
+    builder.layout.receipts.iter().filter(move |one| one.lane == lane && (one.repeated > 0) == are_repeats)
 }
 
 /// Says what the receipts are for, unless the label of the damage does.

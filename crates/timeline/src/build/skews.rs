@@ -76,7 +76,7 @@ fn offset_line(builder: &LayoutBuilder<'_>, row: Rect, segments: &[VisibleSegmen
 /// Returns the name of a ruler: "n1's clock".
 fn name(builder: &LayoutBuilder<'_>, line: &ClockLine) -> String {
     let owner = builder.lanes.lanes[line.lane].process;
-    if builder.lanes.shared.iter().any(|lane| lane.owner == owner) {
+    if builder.layout.shared.iter().any(|lane| lane.owner == owner) {
         return "each clock".to_owned();
     }
     let host = builder.scene.topology.hosts.get(usize::from(line.host.0)).map_or("", |name| name);

@@ -4,7 +4,6 @@ use document::text::rounded_length;
 use scenario::WaitPart;
 
 use crate::build::builder::LayoutBuilder;
-use crate::model::wait::WaitRow;
 use crate::model::{Captions, Hue, Label, LabelStyle, Point, Rect, WaitBar, text_width};
 use crate::placement::Obstacle;
 
@@ -27,7 +26,8 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>) {
         area,
         type_scale: layout.options.type_scale,
         taken: switches.filter(|switch| switch.overlaps(&Rect { x: 0.0, w: area.right(), ..area })).collect(),
-        items: WaitRow::default(),
+        bars: Vec::new(),
+        labels: Vec::new(),
     };
     let bars: Vec<(&WaitPart, Rect)> = builder
         .scene
@@ -43,7 +43,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>) {
     let has_column = layout.options.captions != Captions::Above;
     if !has_column && builder.lanes.wait.is_some() {
         let at = Point { x: area.x, y: area.y - builder.sizes.caption / 2.0 };
-        row.items.labels.push(label(CAPTION, LabelStyle::OnFault, at));
+        row.labels.push(label(CAPTION, LabelStyle::OnFault, at));
     } else if !(has_column && row.add_outside(CAPTION, LabelStyle::OnFault, 0.0)) {
         row.add_beside(CAPTION, LabelStyle::OnFault, whole);
     }
@@ -51,10 +51,10 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>) {
         row.add(part, bar);
     }
     builder.space.occupy(Obstacle::Solid, area);
-    for label in &row.items.labels {
+    for label in &row.labels {
         builder.space.occupy(Obstacle::Solid, label.area(row.type_scale));
     }
-    builder.layout.wait = row.items;
+    (builder.layout.wait_bars, builder.layout.wait_labels) = (row.bars, row.labels);
 }
 
 fn label(text: &str, style: LabelStyle, at: Point) -> Label {
@@ -66,7 +66,8 @@ struct Row {
     type_scale: f64,
     /// Areas that a text outside its bar must avoid.
     taken: Vec<Rect>,
-    items: WaitRow,
+    bars: Vec<WaitBar>,
+    labels: Vec<Label>,
 }
 
 impl Row {
@@ -84,7 +85,7 @@ impl Row {
 
     fn add(&mut self, part: &WaitPart, bar: Rect) {
         let (WaitPart { text, label, short_label, .. }, length) = (part, rounded_length(part.length()));
-        self.items.bars.push(WaitBar { rect: bar, text: format!("{length}: {text}") });
+        self.bars.push(WaitBar { rect: bar, text: format!("{length}: {text}") });
         let texts = [&format!("{label}: {length}"), label, &format!("{short_label}: {length}"), short_label];
         let style = LabelStyle::OnFault;
         if let Some(text) = texts.iter().find(|text| self.width(text, style) + PADDING <= bar.w) {
@@ -119,7 +120,7 @@ impl Row {
 
     fn add_label(&mut self, text: &str, style: LabelStyle, x: f64) {
         let at = Point { x, y: self.area.centre().y };
-        self.items.labels.push(label(text, style, at));
+        self.labels.push(label(text, style, at));
     }
 
     fn width(&self, text: &str, style: LabelStyle) -> f64 {

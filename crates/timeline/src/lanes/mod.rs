@@ -32,6 +32,7 @@ pub(crate) struct Lanes {
     pub(crate) hues: Vec<Hue>,
     /// Processes that have no lane, although they would have one with every detail.
     pub(crate) folded: Vec<ProcessId>,
+    /// The layout takes these over.
     pub(crate) shared: Vec<SharedLane>,
     /// Row for the parts of a wait.
     pub(crate) wait: Option<Rect>,

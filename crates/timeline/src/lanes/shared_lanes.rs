@@ -152,13 +152,9 @@ pub(super) fn of(needs: Needs<'_>, scale: &Scale, members: &[&Member]) -> Vec<Sh
 }
 
 impl Layout {
-    pub(crate) fn shared_lanes(&self) -> impl Iterator<Item = &SharedLane> {
-        self.shared.iter()
-    }
-
     /// Returns the servers that share the lane of a process, without that process.
     pub fn sharing_lane_of(&self, process: ProcessId) -> Vec<ProcessId> {
-        self.shared_lanes().filter(|lane| lane.owner == process).map(|lane| lane.server).collect()
+        self.shared.iter().filter(|lane| lane.owner == process).map(|lane| lane.server).collect()
     }
 
     /// Returns the name of a process's lane, with those of the servers that share it: "n4 and n5".

@@ -15,8 +15,8 @@ impl Layout {
         };
         layout.marks.retain(stays);
         let is_later = |lane: usize, rect: Rect| lane == own.lane && rect.right() > own.centre.x;
-        layout.contents.arrows.retain(stays);
-        layout.contents.receipts.retain(|receipt| {
+        layout.arrows_to_receipts.retain(stays);
+        layout.receipts.retain(|receipt| {
             !is_later(receipt.lane, receipt.rect) || (receipt.repeated == 0 && receipt.items.from != own.at)
         });
         let damaged: Vec<_> =

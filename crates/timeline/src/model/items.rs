@@ -152,3 +152,11 @@ pub struct Marker {
     pub text: String,
     pub rect: Rect,
 }
+
+/// A store's fence while it has one number. The higher the number, the higher the part.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct FencePart {
+    pub lane: usize,
+    pub rect: Rect,
+    pub token: u64,
+}

@@ -7,14 +7,13 @@ use document::model::FaultKind;
 use kernel::{FaultId, HostId, ProcessId, SimTime};
 use scenario::{Group, Member};
 
-use crate::model::contents::Contents;
 use crate::model::items::SharedLane;
 use crate::model::servers::ServerItems;
-use crate::model::wait::WaitRow;
 use crate::model::{
     CandidateBar, ClockLine, DataBar, FailoverShade, Fold, Label, LockLane, Marker, Options, Point, Rect,
     Scale, SkewGap, StepBadge, Tick, TimingHandle,
 };
+use crate::model::{EmptyReceipt, FencePart, Receipt, WaitBar};
 
 /// Layout of a timeline. The `lane` of each item is an index in `lanes`.
 #[derive(Clone, PartialEq, Debug)]
@@ -92,9 +91,23 @@ pub struct Layout {
     pub stopped: Option<Rect>,
     /// Servers that share the lane of another one.
     pub(crate) shared: Vec<SharedLane>,
-    pub(crate) servers: ServerItems,
-    pub(crate) wait: WaitRow,
-    pub(crate) contents: Contents,
+    pub servers: ServerItems,
+    /// Parts of [`Focus::wait`](scenario::Focus::wait) that are in view.
+    pub wait_bars: Vec<WaitBar>,
+    /// The names of these parts and of their row.
+    pub wait_labels: Vec<Label>,
+    /// Receipts of the stores whose writes add effects. They are painted in place of those stores' `data`.
+    pub receipts: Vec<Receipt>,
+    /// Receipts of the items that are never written.
+    pub empty_receipts: Vec<EmptyReceipt>,
+    /// Writes that lead to a receipt and explain nothing else. Only their arrows are painted.
+    pub(crate) arrows_to_receipts: Vec<Mark>,
+    /// Lines from the writes that a store has answered from its idempotency keys to the receipts of their items.
+    pub replays: Vec<[Point; 4]>,
+    /// Parts of the fences of the stores that check tokens. They are painted in place of those stores' `fences`.
+    pub fence_parts: Vec<FencePart>,
+    /// Bars of the workers that go on after they have given up their locks.
+    pub work_after_loss: Vec<Rect>,
 }
 
 /// Heading of a group of lanes.
@@ -443,7 +456,7 @@ impl Layout {
     /// Returns the index of a process's lane, or of the lane that it shares.
     pub fn lane_of(&self, process: ProcessId) -> Option<usize> {
         let process =
-            self.shared_lanes().find(|lane| lane.server == process).map_or(process, |lane| lane.owner);
+            self.shared.iter().find(|lane| lane.server == process).map_or(process, |lane| lane.owner);
         self.lanes.iter().position(|lane| lane.process == process)
     }
 }

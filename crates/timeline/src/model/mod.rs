@@ -5,7 +5,6 @@ pub(crate) mod axis;
 pub(crate) mod band;
 mod caption;
 mod cone;
-pub(crate) mod contents;
 mod fault_family;
 pub(crate) mod fault_sides;
 pub(crate) mod flight;
@@ -31,13 +30,13 @@ pub(crate) mod wait;
 pub use self::band::BandLayout;
 pub use self::caption::{caption, lock_caption, role_caption};
 pub use self::cone::{CausalCone, MessageArrow, cone, in_flight, messages};
-pub use self::contents::FencePart;
 pub use self::fault_family::FaultFamily;
 pub use self::flight::{Flight, FlightPath};
 pub use self::frame::{Detail, Frame};
 pub use self::geometry::{Point, Rect};
 pub use self::items::{
-    CandidateBar, DataBar, FailoverShade, Fold, LockLane, Marker, SkewGap, StepBadge, Timing, TimingHandle,
+    CandidateBar, DataBar, FailoverShade, FencePart, Fold, LockLane, Marker, SkewGap, StepBadge, Timing,
+    TimingHandle,
 };
 pub use self::labels::{Label, LabelStyle, text_width};
 pub use self::layout::{
@@ -51,7 +50,7 @@ pub use self::receipt::{EmptyReceipt, Receipt, describe_receipts};
 pub use self::ruler::{ClockLine, Reading};
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;
-pub use self::servers::{Role, RoleBar};
+pub use self::servers::{Role, RoleBar, ServerItems};
 pub use self::text::describe;
 pub use self::tone_style::{ToneStyle, colour_style, tone_style};
 pub use self::view::View;

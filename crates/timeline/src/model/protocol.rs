@@ -77,7 +77,7 @@ pub struct Chip {
 }
 
 /// The instant at which a leader commits entries.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct CommitMark {
     pub lane: usize,
     /// Index in [`ServerLogs::commits`](scenario::logs::ServerLogs::commits).
@@ -86,6 +86,8 @@ pub struct CommitMark {
     pub hue: Hue,
     /// True if an entry decides a grant.
     pub is_strong: bool,
+    /// Empty if there is no room for it.
+    pub text: String,
     pub(crate) width: f64,
 }
 
@@ -96,37 +98,10 @@ impl CommitMark {
     }
 }
 
-#[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct ProtocolItems {
-    /// From the faintest to the strongest.
-    pub(crate) arrows: Vec<Arrow>,
-    pub(crate) chips: Vec<Chip>,
-    /// Each with its text, which is empty if there is no room for it.
-    pub(crate) commits: Vec<(CommitMark, String)>,
-    /// Lines from the chip of an entry to the place at which its server replaces it.
-    pub(crate) replacements: Vec<(Point, Point, Hue)>,
-}
-
 impl Layout {
-    pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
-        self.servers.protocol.arrows.iter()
-    }
-
-    pub fn chips(&self) -> impl Iterator<Item = &Chip> {
-        self.servers.protocol.chips.iter()
-    }
-
-    pub fn commit_marks(&self) -> impl Iterator<Item = &CommitMark> {
-        self.commits_with_texts().map(|(mark, _)| mark)
-    }
-
-    pub(crate) fn commits_with_texts(&self) -> impl Iterator<Item = &(CommitMark, String)> {
-        self.servers.protocol.commits.iter()
-    }
-
     /// Returns true if the picture has more messages than those that it has at every scale.
     pub fn shows_messages(&self) -> bool {
-        self.arrows().any(|arrow| arrow.message.prominence != Prominence::Deciding)
+        self.servers.arrows.iter().any(|arrow| arrow.message.prominence != Prominence::Deciding)
     }
 
     /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
@@ -142,6 +117,9 @@ impl Layout {
 
     fn deciding(&self, topic: Topic) -> impl Iterator<Item = &Arrow> {
         let wanted = (topic, Prominence::Deciding);
-        self.arrows().filter(move |arrow| (arrow.message.topic, arrow.message.prominence) == wanted)
+        self.servers
+            .arrows
+            .iter()
+            .filter(move |arrow| (arrow.message.topic, arrow.message.prominence) == wanted)
     }
 }

@@ -6,6 +6,7 @@ use scenario::facts::{Write, WriteKind};
 use scenario::terms::StoreTerms;
 
 use crate::model::{Hue, Point, Rect, Scene};
+use crate::model::{Layout, Mark};
 
 /// Number of groups of items that the sentence about a store names, of the first and of the repeated ones each.
 const GROUPS_MAX: usize = 4;
@@ -185,4 +186,11 @@ fn listed(scene: &Scene<'_>, all: Vec<Items>) -> String {
         }
     }
     join_words(&groups.iter().map(|items| items.with_writer(scene)).collect::<Vec<_>>(), "and")
+}
+
+impl Layout {
+    /// Returns true if a receipt stands for the mark of a write.
+    pub(crate) fn is_on_receipt(&self, mark: &Mark) -> bool {
+        self.receipts.iter().any(|receipt| receipt.rect.contains(mark.centre))
+    }
 }

@@ -1,7 +1,6 @@
 //! The items in the lanes of replicated servers: their roles, their timers, and their protocol.
 
-use crate::model::protocol::ProtocolItems;
-use crate::model::{Layout, MessageArrow, Point, Rect};
+use crate::model::{Arrow, Chip, CommitMark, Hue, Layout, MessageArrow, Point, Rect};
 
 /// Role of a running server that is no candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,11 +29,17 @@ pub(crate) struct StaleAnswer {
     pub(crate) path: [Point; 4],
 }
 
+/// The items in the lanes of servers. A picture has all of them or none.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct ServerItems {
+pub struct ServerItems {
     pub(crate) stale_answers: Vec<StaleAnswer>,
-    pub(crate) roles: Vec<RoleBar>,
-    pub(crate) protocol: ProtocolItems,
+    pub roles: Vec<RoleBar>,
+    /// From the faintest to the strongest.
+    pub arrows: Vec<Arrow>,
+    pub chips: Vec<Chip>,
+    pub commits: Vec<CommitMark>,
+    /// Lines from the chip of an entry to the place at which its server replaces it.
+    pub(crate) replacements: Vec<(Point, Point, Hue)>,
     /// Parts of followers' bars in which they wait in vain for their leader.
     pub(crate) timeouts: Vec<Rect>,
     /// Parts of leaders' bars from the last heartbeat that a majority acknowledges to the end of the leader lease.
@@ -42,11 +47,6 @@ pub(crate) struct ServerItems {
 }
 
 impl Layout {
-    /// Returns the roles of the servers that have a lane.
-    pub fn roles(&self) -> impl Iterator<Item = &RoleBar> {
-        self.servers.roles.iter()
-    }
-
     /// Returns the ends of the arrows of stale reads.
     pub fn stale_reads(&self) -> impl Iterator<Item = MessageArrow> {
         let answers = self.servers.stale_answers.iter();

@@ -36,18 +36,18 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     for band in &layout.leader_terms {
         writeln!(text, "{} leader, term {}: {}", names[band.lane], band.term, rect(&band.rect))?;
     }
-    for bar in layout.roles() {
+    for bar in &layout.servers.roles {
         writeln!(text, "{} {:?}: {}", names[bar.lane], bar.role, rect(&bar.rect))?;
     }
-    for line in layout.arrows().map(|arrow| arrow.line) {
+    for line in layout.servers.arrows.iter().map(|arrow| arrow.line) {
         let loss = if line.arrives { "" } else { ", lost" };
         writeln!(text, "message from {} to {}{loss}", point(&line.from), point(&line.to))?;
     }
-    for chip in layout.chips() {
+    for chip in &layout.servers.chips {
         let hollow = if chip.is_hollow { ", hollow" } else { "" };
         writeln!(text, "{} chip {}{hollow}: {}", names[chip.lane], chip.text, rect(&chip.rect))?;
     }
-    for mark in layout.commit_marks() {
+    for mark in &layout.servers.commits {
         writeln!(text, "{} commit: {}", names[mark.lane], point(&mark.centre))?;
     }
     for shade in &layout.failovers {
@@ -105,10 +105,10 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         let damage = if bar.is_damaged { ", damaged" } else { "" };
         writeln!(text, "{} data of {:?}{damage}: {}", names[bar.lane], bar.hue, rect(&bar.rect))?;
     }
-    for part in layout.fence_parts() {
+    for part in &layout.fence_parts {
         writeln!(text, "{} fence {}: {}", names[part.lane], part.token, rect(&part.rect))?;
     }
-    for one in layout.receipts() {
+    for one in &layout.receipts {
         writeln!(
             text,
             "{} receipt {} of {:?}, {} repeated: {}",
@@ -119,10 +119,10 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
             rect(&one.rect)
         )?;
     }
-    for one in layout.empty_receipts() {
+    for one in &layout.empty_receipts {
         writeln!(text, "{} empty receipt {}: {}", names[one.lane], one.text, rect(&one.rect))?;
     }
-    for bar in layout.work_after_loss() {
+    for bar in &layout.work_after_loss {
         writeln!(text, "work after a loss: {}", rect(bar))?;
     }
     for badge in &layout.steps {

@@ -32,7 +32,7 @@ fn upright(pen: &mut dyn Pen, tick: &LeaseTick, width: f64, colour: Tint) {
 }
 
 pub(super) fn beliefs(pen: &mut dyn Pen, layout: &Layout) {
-    for bar in layout.work_after_loss() {
+    for bar in &layout.work_after_loss {
         pen.fill_round(bar, 3.0, Tint::BadWash);
         pen.with_alpha(0.15, |pen| pen.fill_round(bar, 3.0, Tint::Bad));
     }

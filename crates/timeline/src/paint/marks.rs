@@ -9,7 +9,7 @@ const PALE: f64 = 0.45;
 
 /// Draws an arrow from the sender of each write to its mark.
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
-    for (nth, mark) in layout.marks.iter().chain(layout.arrows_to_receipts()).enumerate() {
+    for (nth, mark) in layout.marks.iter().chain(&layout.arrows_to_receipts).enumerate() {
         let Some(origin) = mark.origin else { continue };
         let colour = if mark.tone == MarkTone::Normal { Tint::of(mark.hue) } else { Tint::Bad };
         let short_by = mark.radius + 1.5;

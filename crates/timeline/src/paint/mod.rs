@@ -117,7 +117,7 @@ pub fn thumbnail(pen: &mut dyn Pen, layout: &Layout) {
     history(pen, layout, &nothing);
     marks::arrows(pen, layout, &nothing);
     marks::marks(pen, layout, &nothing);
-    layout.receipts().for_each(|receipt| receipts::paper(pen, receipt));
+    layout.receipts.iter().for_each(|receipt| receipts::paper(pen, receipt));
 }
 
 fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {

@@ -23,13 +23,13 @@ const STRONG: Stroke = Stroke { width: 1.5, alpha: 1.0, cross: 4.0 };
 const DASHED_FROM: f64 = 7.0;
 
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
-    for &(from, to, hue) in &layout.servers.protocol.replacements {
+    for &(from, to, hue) in &layout.servers.replacements {
         pen.with_dashes(4.0, 3.0, |pen| pen.line(&[from, to], 2.0, Tint::of(hue)));
         pen.lines(&cross(to, STRONG), 2.0, Tint::of(hue));
     }
     let is_hairline = |arrow: &&Arrow| arrow.message.prominence <= Prominence::Heartbeat;
     let mut hairlines = Vec::new();
-    for arrow in layout.arrows().filter(is_hairline) {
+    for arrow in layout.servers.arrows.iter().filter(is_hairline) {
         hairlines.push((arrow.line.from, arrow.line.to));
         if arrow.has_end && !arrow.line.arrives {
             hairlines.extend(cross(arrow.line.to, HAIRLINE));
@@ -38,11 +38,11 @@ pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
     if !hairlines.is_empty() {
         pen.with_alpha(HAIRLINE.alpha, |pen| pen.lines(&hairlines, HAIRLINE.width, Tint::InkSoft));
     }
-    for arrow in layout.arrows().filter(|arrow| !is_hairline(arrow)) {
+    for arrow in layout.servers.arrows.iter().filter(|arrow| !is_hairline(arrow)) {
         let stroke = if arrow.message.prominence == Prominence::Ordinary { PALE } else { STRONG };
         pen.with_alpha(stroke.alpha, |pen| self::arrow(pen, arrow, stroke));
     }
-    for mark in layout.commit_marks().filter(|mark| !mark.is_strong) {
+    for mark in layout.servers.commits.iter().filter(|mark| !mark.is_strong) {
         pen.disc(mark.centre, mark.width / 2.0, Tint::Paper);
         pen.ring(mark.centre, mark.width / 2.0 - 0.5, 1.0, Tint::of(mark.hue));
     }
@@ -109,9 +109,9 @@ pub(super) fn chip(pen: &mut dyn Pen, chip: &Chip) {
 }
 
 /// Draws the commit of a request. Without room for a text, it has a tick.
-pub(super) fn commit(pen: &mut dyn Pen, mark: &CommitMark, text: &str) {
-    entry(pen, &mark.area(), text, Some(mark.hue), true);
-    if text.is_empty() {
+pub(super) fn commit(pen: &mut dyn Pen, mark: &CommitMark) {
+    entry(pen, &mark.area(), &mark.text, Some(mark.hue), true);
+    if mark.text.is_empty() {
         let Point { x, y } = mark.centre;
         let tick = [(-4.0, 0.0), (-1.0, 3.0), (4.0, -3.5)].map(|(dx, dy)| Point { x: x + dx, y: y + dy });
         pen.line(&tick, 1.75, Tint::OnHue);

@@ -9,14 +9,14 @@ const TEETH_MAX: f64 = 40.0;
 
 /// Draws the lines from repeats and replays to the first receipts of their items.
 pub(super) fn lines(pen: &mut dyn Pen, layout: &Layout) {
-    for receipt in layout.receipts() {
+    for receipt in &layout.receipts {
         if let Some(from) = receipt.original {
             let to = receipt.rect.centre();
             let start = Point { y: from.y - depth(receipt.rect), ..from };
             pen.line(&[start, Point { y: to.y, ..from }, to], 1.5, Tint::Bad);
         }
     }
-    for &[mark, below_mark, below_first, first] in layout.replays() {
+    for &[mark, below_mark, below_first, first] in &layout.replays {
         pen.with_dashes(3.0, 2.0, |pen| pen.line(&[mark, below_mark, below_first], 1.25, Tint::Good));
         pen.arrow(below_first, first, 0.0, 1.25, Tint::Good);
     }
@@ -24,7 +24,7 @@ pub(super) fn lines(pen: &mut dyn Pen, layout: &Layout) {
 
 /// Draws the paper of the receipts that span a time. A playback reveals it bit by bit, and their text only at the end.
 pub(super) fn ranges(pen: &mut dyn Pen, layout: &Layout) {
-    for receipt in layout.receipts().filter(|receipt| receipt.items.from < receipt.items.until) {
+    for receipt in layout.receipts.iter().filter(|receipt| receipt.items.from < receipt.items.until) {
         paper(pen, receipt);
     }
 }

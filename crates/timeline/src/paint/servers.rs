@@ -16,7 +16,7 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
         let edges = [rect.x, rect.right()].map(|x| upright(x, rect.y, rect.bottom()).into());
         pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, ELECTION));
     }
-    for bar in layout.roles() {
+    for bar in &layout.servers.roles {
         match bar.role {
             Role::Leader => pen.fill_round(&bar.rect, 3.0, Tint::SERVER),
             Role::Deposed => harmful(pen, &bar.rect),

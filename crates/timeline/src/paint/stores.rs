@@ -46,8 +46,10 @@ fn fence(pen: &mut dyn Pen, rect: Rect) {
 
 /// Draws the fences, and each other check as a wall with a post wherever the checked value changes.
 pub(super) fn walls(pen: &mut dyn Pen, layout: &Layout) {
-    layout.fence_parts().for_each(|part| fence(pen, part.rect));
-    for wall in layout.fences.iter().filter(|wall| layout.fence_parts().all(|part| part.lane != wall.lane)) {
+    layout.fence_parts.iter().for_each(|part| fence(pen, part.rect));
+    for wall in
+        layout.fences.iter().filter(|wall| layout.fence_parts.iter().all(|part| part.lane != wall.lane))
+    {
         pen.line(&wall.corners, 4.0, Tint::Ink);
         let starts = wall.corners.iter().rev().skip(1).filter(|corner| corner.x > layout.scale.left());
         let posts: Vec<_> =

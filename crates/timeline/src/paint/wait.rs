@@ -9,7 +9,7 @@ const AMBER: Tint = Tint::WorkerWash(1);
 const GAP: f64 = 2.0;
 
 pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
-    for bar in layout.wait_bars() {
+    for bar in &layout.wait_bars {
         pen.fill_round(&Rect { w: (bar.rect.w - GAP).max(1.0), ..bar.rect }, 3.0, AMBER);
     }
 }

@@ -15,19 +15,20 @@ pub(crate) enum Inscription<'a> {
     Receipt(&'a Receipt),
     EmptyReceipt(&'a EmptyReceipt),
     Chip(&'a Chip),
-    Commit(&'a CommitMark, &'a str),
+    Commit(&'a CommitMark),
 }
 
 impl<'a> Inscription<'a> {
     pub(crate) fn all(layout: &'a Layout) -> impl Iterator<Item = Self> {
-        let labels = layout.labels.iter().chain(layout.wait_labels());
-        let commits = layout.commits_with_texts().filter(|(mark, _)| mark.is_strong);
+        let labels = layout.labels.iter().chain(&layout.wait_labels);
+        let commits = layout.servers.commits.iter().filter(|mark| mark.is_strong);
         layout
-            .receipts()
+            .receipts
+            .iter()
             .map(Self::Receipt)
-            .chain(layout.empty_receipts().map(Self::EmptyReceipt))
-            .chain(layout.chips().map(Self::Chip))
-            .chain(commits.map(|(mark, text)| Self::Commit(mark, text)))
+            .chain(layout.empty_receipts.iter().map(Self::EmptyReceipt))
+            .chain(layout.servers.chips.iter().map(Self::Chip))
+            .chain(commits.map(Self::Commit))
             .chain(layout.steps.iter().map(Self::Number))
             .chain(labels.map(Self::Label))
     }
@@ -39,7 +40,7 @@ impl<'a> Inscription<'a> {
             Self::Receipt(receipt) => layout.scale.x(receipt.items.until),
             Self::EmptyReceipt(receipt) => receipt.rect.right(),
             Self::Chip(chip) => chip.rect.centre().x,
-            Self::Commit(mark, _) => mark.centre.x,
+            Self::Commit(mark) => mark.centre.x,
             Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
         }
     }
@@ -50,7 +51,7 @@ impl<'a> Inscription<'a> {
             Self::Receipt(receipt) => receipts::receipt(pen, receipt),
             Self::EmptyReceipt(receipt) => receipts::empty(pen, receipt),
             Self::Chip(chip) => protocol::chip(pen, chip),
-            Self::Commit(mark, text) => protocol::commit(pen, mark, text),
+            Self::Commit(mark) => protocol::commit(pen, mark),
             Self::Label(each) => label(pen, layout, each),
         }
     }

@@ -19,10 +19,10 @@ fn distance(MessageArrow { from, to, .. }: MessageArrow, point: Point) -> f64 {
 impl Layout {
     /// Returns the nearest arrow within half the `tolerance` of a point, unless a chip covers that point.
     pub fn arrow_at(&self, point: Point, tolerance: f64) -> Option<&Arrow> {
-        if self.chips().any(|chip| chip.rect.contains(point)) {
+        if self.servers.chips.iter().any(|chip| chip.rect.contains(point)) {
             return None;
         }
-        let near = self.arrows().filter(|arrow| distance(arrow.line, point) <= tolerance / 2.0);
+        let near = self.servers.arrows.iter().filter(|arrow| distance(arrow.line, point) <= tolerance / 2.0);
         // Of equally near arrows, the last one is in front.
         near.max_by(|one, other| distance(other.line, point).total_cmp(&distance(one.line, point)))
     }
@@ -30,8 +30,8 @@ impl Layout {
 
 /// Returns the tooltip of the commit, the chip or the arrow at a point, with the area above which it belongs.
 pub fn protocol_tip(run: &Run, layout: &Layout, point: Point, tolerance: f64) -> Option<(String, Rect)> {
-    let commit = layout.commit_marks().find(|mark| mark.area().contains(point));
-    let chip = layout.chips().filter(|chip| chip.rect.contains(point)).last();
+    let commit = layout.servers.commits.iter().find(|mark| mark.area().contains(point));
+    let chip = layout.servers.chips.iter().filter(|chip| chip.rect.contains(point)).last();
     match (commit, chip) {
         (Some(mark), _) if mark.is_strong || chip.is_none() => {
             let commit = &run.logs().commits[mark.commit];

@@ -36,17 +36,17 @@ pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
 
 /// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label, as damage does.
 pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(String, Rect)> {
-    if let Some(bar) = layout.wait_bars().find(|bar| bar.rect.contains(point)) {
+    if let Some(bar) = layout.wait_bars.iter().find(|bar| bar.rect.contains(point)) {
         return Some((bar.text.clone(), bar.rect));
     }
-    if let Some(receipt) = layout.receipts().find(|receipt| receipt.rect.contains(point)) {
+    if let Some(receipt) = layout.receipts.iter().find(|receipt| receipt.rect.contains(point)) {
         let again = if receipt.repeated > 0 { ", accepted again" } else { "" };
         return Some((format!("{}{again}", receipt.items.with_writer(scene)), receipt.rect));
     }
     let has_label = |bar: Rect| layout.labels.iter().any(|label| bar.contains(label.at));
     // A bar with chips is too thin to point at.
     let is_at = |bar: Rect| bar.at_least(CHIP_HEIGHT).contains(point) && !has_label(bar);
-    let roles = layout.roles().map(|bar| (bar.lane, bar.rect, role_texts(scene, bar.role)[0]));
+    let roles = layout.servers.roles.iter().map(|bar| (bar.lane, bar.rect, role_texts(scene, bar.role)[0]));
     let candidates = layout.candidates.iter().map(|bar| (bar.lane, bar.rect, "candidate, asks for votes"));
     if let Some((lane, bar, role)) = candidates.chain(roles).find(|(_, bar, _)| is_at(*bar)) {
         return Some((

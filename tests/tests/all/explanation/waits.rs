@@ -115,11 +115,15 @@ fn the_picture_has_the_parts_and_an_edit_that_brings_them_moves_no_lane() {
         };
         let (fresh, before, edited) = (lay_out(&run, &run), lay_out(&calm, &calm), lay_out(&calm, &run));
         assert_eq!((&edited.lanes, edited.height), (&before.lanes, before.height));
-        let starts = |layout: &Layout| layout.wait_bars().map(|bar| bar.rect.x).collect::<Vec<_>>();
+        let starts = |layout: &Layout| layout.wait_bars.iter().map(|bar| bar.rect.x).collect::<Vec<_>>();
         let expected: Vec<f64> = run.focus.wait.iter().map(|part| fresh.scale.x(part.from)).collect();
         assert_eq!([starts(&fresh), starts(&edited), starts(&before)], [expected.clone(), expected, vec![]]);
-        for bar in fresh.wait_bars().take(2) {
-            assert!(fresh.wait_labels().any(|label| bar.rect.contains(label.at)), "{width}: {}", bar.text);
+        for bar in fresh.wait_bars.iter().take(2) {
+            assert!(
+                fresh.wait_labels.iter().any(|label| bar.rect.contains(label.at)),
+                "{width}: {}",
+                bar.text
+            );
         }
     }
 }

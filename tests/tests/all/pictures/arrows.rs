@@ -49,7 +49,7 @@ fn describes(run: &Run, label: &Label, mark: &Mark) -> bool {
 /// Returns true if the picture must say what a store did with a write. A mere repeat has its red receipt for that.
 fn needs_words(run: &Run, layout: &Layout, mark: &Mark) -> bool {
     let is_stale = matches!(mark.source, MarkSource::Write(index) if run.facts.writes[index].stale);
-    let mut repeats = layout.receipts().filter(|receipt| receipt.repeated > 0);
+    let mut repeats = layout.receipts.iter().filter(|receipt| receipt.repeated > 0);
     let ends_on_repeat = repeats.any(|receipt| receipt.rect.distance(mark.centre) <= mark.radius);
     mark.tone != MarkTone::Normal && (is_stale || !ends_on_repeat)
 }

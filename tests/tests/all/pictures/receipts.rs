@@ -17,7 +17,8 @@ fn picture(run: &Run) -> Layout {
 
 fn receipts(layout: &Layout, are_repeats: bool) -> Vec<(&str, Hue)> {
     layout
-        .receipts()
+        .receipts
+        .iter()
         .filter(|one| (one.repeated > 0) == are_repeats)
         .map(|one| (&*one.text, one.hue))
         .collect()
@@ -28,8 +29,8 @@ fn each_repeat_is_below_its_first_receipt_and_joined_to_it() {
     let layout = picture(&played(STORY, None, &[]).explained());
     assert_eq!(receipts(&layout, false), [("#1", A), ("#2", A), ("#3", A), ("#4", B), ("#5", B), ("#6", B)]);
     assert_eq!(receipts(&layout, true), [("#4", A), ("#5", A), ("#6", A)]);
-    for repeat in layout.receipts().filter(|one| one.repeated > 0) {
-        let first = layout.receipts().find(|one| one.text == repeat.text).unwrap().rect;
+    for repeat in layout.receipts.iter().filter(|one| one.repeated > 0) {
+        let first = layout.receipts.iter().find(|one| one.text == repeat.text).unwrap().rect;
         assert!(first.contains(repeat.original.unwrap()) && first.bottom() < repeat.rect.y);
     }
     assert!(layout.data.iter().any(|bar| bar.is_damaged) && layout.data.iter().all(|bar| !bar.is_painted()));
@@ -40,7 +41,8 @@ fn only_a_worker_that_goes_on_has_a_bar_after_its_loss() {
     let times = |variant| {
         let layout = picture(&played(STORY, variant, &[]));
         layout
-            .work_after_loss()
+            .work_after_loss
+            .iter()
             .map(|bar| [bar.x, bar.right()].map(|x| layout.scale.rounded_at(x)))
             .collect::<Vec<_>>()
     };
@@ -53,7 +55,7 @@ fn only_a_worker_that_goes_on_has_a_bar_after_its_loss() {
 #[test]
 fn a_rejected_write_ends_on_the_raised_fence_and_leaves_no_receipt() {
     let layout = picture(&played(STORY, Some("fenced"), &[]).explained());
-    let [low, high] = layout.fence_parts().collect::<Vec<_>>()[..] else { panic!("{layout:?}") };
+    let [low, high] = layout.fence_parts.iter().collect::<Vec<_>>()[..] else { panic!("{layout:?}") };
     assert_eq!(
         (low.token, high.token, layout.scale.rounded_at(high.rect.x)),
         (33, 34, SimTime::from_millis(13_100))
@@ -61,8 +63,8 @@ fn a_rejected_write_ends_on_the_raised_fence_and_leaves_no_receipt() {
     assert!(high.rect.y < low.rect.y);
     let rejected = layout.marks.iter().find(|mark| mark.tone == MarkTone::Stopped).unwrap();
     assert!((rejected.area().bottom() - high.rect.y).abs() < 0.01);
-    assert_eq!(layout.receipts().count(), 6);
-    assert!(layout.receipts().all(|one| one.repeated == 0 && one.rect.y > high.rect.bottom()));
+    assert_eq!(layout.receipts.len(), 6);
+    assert!(layout.receipts.iter().all(|one| one.repeated == 0 && one.rect.y > high.rect.bottom()));
 }
 
 #[test]
@@ -72,9 +74,10 @@ fn a_replay_points_to_the_first_receipt() {
         None,
         &[("store.billing.kind", "external-api"), ("store.billing.idempotency.retention", "1h")],
     ));
-    let target = |[.., end]: &[_; 4]| &*layout.receipts().find(|one| one.rect.contains(*end)).unwrap().text;
-    assert!(layout.replays().map(target).collect::<Vec<_>>().ends_with(&["#6"]));
-    assert_eq!(layout.receipts().count(), 6);
+    let target =
+        |[.., end]: &[_; 4]| &*layout.receipts.iter().find(|one| one.rect.contains(*end)).unwrap().text;
+    assert!(layout.replays.iter().map(target).collect::<Vec<_>>().ends_with(&["#6"]));
+    assert_eq!(layout.receipts.len(), 6);
 }
 
 #[test]
@@ -84,7 +87,7 @@ fn writes_that_replace_each_other_keep_the_bar() {
         [("store", r#"[{ name = "billing", kind = "unfenced" }]"#), ("worker.A.program", update)];
     for run in [played("kleppmann-gc-pause", None, &[]), played(STORY, None, &lost_update)] {
         let layout = picture(&run);
-        assert_eq!(layout.receipts().count(), 0);
+        assert_eq!(layout.receipts.len(), 0);
         assert!(layout.data.iter().any(|bar| bar.is_damaged && bar.is_painted()));
     }
 }
@@ -121,7 +124,7 @@ fn the_result_of_a_falling_write_waits_for_its_arrival() {
             .iter()
             .any(|label| matches!(label.style, LabelStyle::MarkHarmful | LabelStyle::MarkPrevented))
             || of.marks.iter().any(|mark| mark.tone != MarkTone::Normal)
-            || of.receipts().any(|one| one.repeated > 0)
+            || of.receipts.iter().any(|one| one.repeated > 0)
     };
     for variant in [None, Some("fenced")] {
         let run = played(STORY, variant, &[]).explained();
@@ -145,16 +148,22 @@ fn each_item_has_a_receipt_or_an_empty_one() {
     let run = played(STORY, None, &[("fault", crashes)]);
     let whole = layout(&Scene::of(&run), &options_for(&Frame::all(&run), SIZES[2]));
     assert_eq!(receipts(&whole, false), [("#1", A), ("#2", A)]);
-    assert_eq!(whole.empty_receipts().map(|one| &*one.text).collect::<Vec<_>>(), ["#3", "#4", "#5", "#6"]);
+    assert_eq!(
+        whole.empty_receipts.iter().map(|one| &*one.text).collect::<Vec<_>>(),
+        ["#3", "#4", "#5", "#6"]
+    );
     for size in SIZES {
         let layout = layout(&Scene::of(&run), &options_for(&Frame::all(&run), size));
-        assert!(layout.empty_receipts().count() > 0);
+        assert!(!layout.empty_receipts.is_empty());
         assert!(
-            layout.empty_receipts().all(|empty| layout.receipts().all(|one| !one.rect.overlaps(&empty.rect)))
+            layout
+                .empty_receipts
+                .iter()
+                .all(|empty| layout.receipts.iter().all(|one| !one.rect.overlaps(&empty.rect)))
         );
     }
     // The rest of this job is still to come.
-    assert_eq!(picture(&played(STORY, Some("healthy"), &[("duration", "7s")])).empty_receipts().count(), 0);
+    assert_eq!(picture(&played(STORY, Some("healthy"), &[("duration", "7s")])).empty_receipts.len(), 0);
 }
 
 #[test]
@@ -162,7 +171,7 @@ fn receipts_without_a_repeat_get_no_label_of_damage() {
     let run = stale_writes_without_repeats();
     assert!(run.verdict.corrupting > 0 && run.verdict.duplicates == 0, "{:?}", run.verdict);
     let layout = picture(&run);
-    let top = layout.receipts().next().unwrap().rect.y;
+    let top = layout.receipts.first().unwrap().rect.y;
     assert!(layout.labels.iter().all(|label| label.style != LabelStyle::MarkHarmful || label.at.y < top));
 }
 
@@ -170,7 +179,7 @@ fn receipts_without_a_repeat_get_no_label_of_damage() {
 fn a_retry_has_another_label_than_a_stale_write() {
     let harmful = |run: &Run| -> Vec<String> {
         let layout = picture(run);
-        let top = layout.receipts().next().unwrap().rect.y;
+        let top = layout.receipts.first().unwrap().rect.y;
         let labels = layout
             .labels
             .into_iter()

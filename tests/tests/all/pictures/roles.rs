@@ -25,7 +25,7 @@ fn a_leader_that_is_cut_off_is_deposed_from_the_vote_until_it_steps_down() {
     let (old, new) = (&run.facts.leader_terms[0], &run.facts.leader_terms[1]);
     for detail in [Detail::Steps, Detail::Compact, Detail::All] {
         let layout = picture(&run, detail);
-        let deposed = layout.roles().filter(|bar| bar.role == Role::Deposed);
+        let deposed = layout.servers.roles.iter().filter(|bar| bar.role == Role::Deposed);
         let times: Vec<_> =
             deposed.map(|bar| [bar.rect.x, bar.rect.right()].map(|x| layout.scale.at(x))).collect();
         assert_eq!(times, [[new.from, old.until.unwrap()]]);
@@ -58,7 +58,7 @@ fn each_bar_is_the_role_of_a_running_server() {
     let mut checked = 0;
     for (name, run) in runs() {
         let layout = framed(&run, &Frame::all(&run), WIDTHS[2]);
-        for bar in layout.roles().filter(|bar| bar.rect.w > 1.0) {
+        for bar in layout.servers.roles.iter().filter(|bar| bar.rect.w > 1.0) {
             let (server, at) = (layout.lanes[bar.lane].process, layout.scale.at(bar.rect.centre().x));
             let role = run.facts.role_at(&run.topology, server, at).unwrap();
             assert_eq!(role.leads(), bar.role != Role::Follower, "{name} at {at}");

@@ -87,7 +87,7 @@ fn servers_that_persisted(run: &Run, entry: usize, until: SimTime) -> usize {
 
 fn check_log(run: &Run, layout: &Layout, seen: &mut Seen) {
     let (logs, servers) = (run.logs(), run.topology.group(Group::LockService).count());
-    for mark in layout.commit_marks() {
+    for mark in &layout.servers.commits {
         let commit = &logs.commits[mark.commit];
         assert_eq!(
             (layout.lanes[mark.lane].process, mark.centre.x),
@@ -100,14 +100,18 @@ fn check_log(run: &Run, layout: &Layout, seen: &mut Seen) {
                 .iter()
                 .filter(|write| (layout.scale.from()..=commit.at).contains(&logs.writes[**write].at));
             for write in earlier {
-                let chip =
-                    layout.chips().find(|chip| chip.write == *write).expect("a write in view has a chip");
+                let chip = layout
+                    .servers
+                    .chips
+                    .iter()
+                    .find(|chip| chip.write == *write)
+                    .expect("a write in view has a chip");
                 assert!(chip.rect.centre().x <= mark.centre.x + 1e-6 && !chip.is_hollow, "{commit:?}");
             }
         }
         seen.commits += 1;
     }
-    for chip in layout.chips().filter(|chip| chip.is_hollow) {
+    for chip in layout.servers.chips.iter().filter(|chip| chip.is_hollow) {
         assert!(!chip.text.contains(':'), "{} has a token", chip.text);
         seen.hollow += 1;
     }
@@ -126,7 +130,7 @@ fn arrows_have_true_times_and_commits_follow_a_majority() {
             frame.view = view;
             let options = Options { view: Some(view), ..Options::for_width(1_000.0) };
             let layout = layout_of_run(&run, &Scene::framed(&run, &frame), &options);
-            layout.arrows().for_each(|arrow| check_arrow(&run, &layout, arrow, &mut seen));
+            layout.servers.arrows.iter().for_each(|arrow| check_arrow(&run, &layout, arrow, &mut seen));
             check_log(&run, &layout, &mut seen);
         }
     }
