@@ -51,7 +51,7 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
     let rows = report.rows().filter(|(row, _)| guarded.contains(&row.lock.as_str()));
     let mut rows = rows.map(|(_, cells)| cells);
     let is_unknown = |cells: &[Option<Cell>]| {
-        Mark::leave_damage_open(cells.iter().map(|cell| cell.as_ref().map_or(Mark::Unknown, Cell::mark)))
+        Mark::leave_damage_open(cells.iter().map(|cell| Cell::mark_of(cell.as_ref())))
     };
     Ok(match args.fail_on {
         Some(fail_on) => fail_on.outcome(|| Findings::of_rows(rows)),

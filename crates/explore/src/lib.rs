@@ -74,7 +74,7 @@ pub use questions::tune::{
     settings_for,
 };
 pub use wording::bands::describe_band;
-pub use wording::conclusion::{brief_outlook, conclude, examined, final_headline, with_safety};
+pub use wording::conclusion::{conclude, examined, final_headline, with_safety};
 pub use wording::expectations::check_expectations;
 pub use wording::instruction::fault_instructions;
 pub use wording::marks::CellText;

@@ -44,8 +44,7 @@ pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, Va
     while !search.advance(u64::MAX) {}
     let assumptions = scenario::listing::assumptions(&document, &document.scenario()?);
     let fixes = search.result();
-    let mut json = report::fixes_json_with(&fixes, &assumptions);
-    report::add_warning(&mut json, fixes.warning(&document).as_ref());
+    let mut json = report::fixes_json(&fixes, &assumptions, fixes.warning(&document).as_ref());
     json["table"] = search.whole_table().json(&fixes, &document);
     Ok(json)
 }

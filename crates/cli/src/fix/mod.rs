@@ -32,8 +32,7 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     let (fixes, table) = (search.result(), search.whole_table());
     let assumptions = listing::assumptions(&document, &scenario);
     if format == ListFormat::Json {
-        let mut json = report::fixes_json_with(&fixes, &assumptions);
-        report::add_warning(&mut json, fixes.warning(&document).as_ref());
+        let mut json = report::fixes_json(&fixes, &assumptions, fixes.warning(&document).as_ref());
         json["table"] = table.json(&fixes, &document);
         write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {

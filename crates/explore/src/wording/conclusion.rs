@@ -30,21 +30,10 @@ pub fn examined(run: &Run) -> Headline {
 }
 
 /// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only such a result gives it
-/// [`Tone::Good`](scenario::Tone::Good).
+/// [`Tone::Good`](scenario::Tone::Good). The sentences of the headline stay, which can come from [`examined`].
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
-    appended(run, headline, search_result(run, safety, safety.text()))
-}
-
-/// Returns the warnings in the outlook of [`with_safety`], with the [summary](Safety::summary) of a search that has
-/// found damage. That a search has found none is no warning, but the limits of that result are.
-pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
-    let warning = if matches!(safety, Safety::Protected(_)) { String::new() } else { safety.summary() };
-    appended(run, headline, search_result(run, safety, warning)).outlook
-}
-
-/// Keeps the sentences of the caller's own headline, which can come from [`examined`].
-fn appended(run: &Run, headline: Headline, search: SearchResult) -> Headline {
-    let (tone, text) = run.tone_and_outlook(&Outlook::new(None, Some(search)), headline.tone);
+    let outlook = Outlook::new(None, Some(search_result(run, safety, safety.text())));
+    let (tone, text) = run.tone_and_outlook(&outlook, headline.tone);
     Headline { tone, outlook: joined(&headline.outlook, &text), ..headline }
 }
 

@@ -129,7 +129,7 @@ impl SearchResult {
     pub fn sentence(&self) -> String {
         let all = runs(self.runs);
         let unjudged: u64 = self.unjudged.iter().map(|(_, runs)| runs).sum();
-        match (&self.found, &self.concurrent) {
+        match (&self.found, self.concurrent()) {
             (Some(found), None) => match found.faults.len() {
                 0 => "The scenario violates safety without faults.".to_owned(),
                 1 => format!("This fault violates safety, found in {all}:"),

@@ -103,24 +103,6 @@ impl Safety {
             Self::Unknown => String::new(),
         }
     }
-
-    /// Returns the result in a few words, for the line below a verdict.
-    pub fn summary(&self) -> String {
-        match self {
-            Self::Protected(longest) => {
-                format!(
-                    "No stale write did damage in the other pauses and partitions tried, up to {}.",
-                    rounded_length(*longest)
-                )
-            }
-            Self::Exposed { kind, worker, fault } => {
-                let noun = if *kind == HolderFault::Partition { "partition" } else { "pause" };
-                let length = document::text::time(fault.length.display_micros());
-                format!("A {noun} of {length} would be unsafe if it hit {worker} at the wrong moment.")
-            }
-            Self::Damaged | Self::Unknown => self.text(),
-        }
-    }
 }
 
 impl SafetyExample {

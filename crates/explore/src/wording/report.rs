@@ -22,8 +22,8 @@ use crate::questions::safety::Safety;
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
 /// two durations vary, `rows` replaces the last two: each row has the `value_us` of the second
-/// duration, and `proven`, `harm` and `intervals` for this value. `unknown` and `claims` follow.
-pub fn json(odds: &Odds) -> Value {
+/// duration, and `proven`, `harm` and `intervals` for this value. `unknown`, `claims` and `evidence` follow.
+pub fn odds_json(odds: &Odds, scenario: &Scenario) -> Value {
     let mut out = Map::new();
     out.insert("runs".to_owned(), odds.runs().into());
     out.insert("proven".to_owned(), odds.proven().into());
@@ -48,14 +48,8 @@ pub fn json(odds: &Odds) -> Value {
     }
     out.insert("unknown".to_owned(), odds.share(Outcome::Unknown).into());
     out.insert("claims".to_owned(), claims::json(&odds.claims()));
+    out.insert("evidence".to_owned(), Evidence::of(scenario).json());
     Value::Object(out)
-}
-
-/// Returns the [`json()`] of the odds of a scenario, with its `evidence`.
-pub fn odds_json(odds: &Odds, scenario: &Scenario) -> Value {
-    let mut out = json(odds);
-    out["evidence"] = Evidence::of(scenario).json();
-    out
 }
 
 fn intervals(strip: &Strip) -> Value {
@@ -123,8 +117,12 @@ pub fn csv(odds: &Odds) -> String {
 }
 
 /// Returns an object with the fields `runs`, `harm` and `cost` without a change, `fixes`, and the
-/// `failures` that they repair.
-pub fn fixes_json(fixes: &Fixes) -> Value {
+/// `failures` that they repair. Its `text` also has the assumptions of the scenario as written, and the
+/// [warning](Fixes::warning) of a fault that would do damage.
+pub fn fixes_json(fixes: &Fixes, assumptions: &[Assumption], warning: Option<&Safety>) -> Value {
+    let warning = warning.map(Safety::text);
+    let mut lines = vec![fixes.summary()];
+    lines.extend(assumptions.iter().map(Assumption::text).chain(warning.clone()));
     let fix = |fix: &Fix| {
         let snippets = fix.snippets();
         let preconditions: Vec<&str> =
@@ -159,30 +157,13 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
         "nothing_to_fix": fixes.needs_no_fix(),
         "tried": fixes.tried_phrases(),
         "complete": fixes.is_over && !fixes.is_cut_short,
-        "text": fixes.summary(),
+        "text": lines.join("\n"),
         "covers": fixes.coverage(),
         "evidence": fixes.evidence.json(),
         "claims": claims::json(&fixes.claims()),
+        "assumptions": assumptions.iter().map(Assumption::json).collect::<Value>(),
+        "warning": warning,
     })
-}
-
-/// Returns [`fixes_json`] with the assumptions of the scenario as written, which its `text` names, too.
-pub fn fixes_json_with(fixes: &Fixes, assumptions: &[Assumption]) -> Value {
-    let mut report = fixes_json(fixes);
-    let lines: Vec<String> =
-        std::iter::once(fixes.summary()).chain(assumptions.iter().map(Assumption::text)).collect();
-    report["text"] = lines.join("\n").into();
-    report["assumptions"] = assumptions.iter().map(Assumption::json).collect();
-    report
-}
-
-/// Adds the field `warning` to a report of fixes: the sentence about a fault that would do damage, or null.
-pub fn add_warning(report: &mut Value, warning: Option<&Safety>) {
-    report["warning"] = warning.map(Safety::text).into();
-    if let (Some(warning), Value::String(text)) = (warning, &mut report["text"]) {
-        text.push('\n');
-        text.push_str(&warning.text());
-    }
 }
 
 /// Returns one part of each snippet, under the name of its format.
@@ -263,7 +244,7 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
             "stuck": runs_with(scenario::Availability::Stuck),
             "no_progress": runs_with(scenario::Availability::NoProgress),
         },
-        "concurrent_faults": result.concurrent.as_ref().map(faults),
+        "concurrent_faults": result.concurrent().map(faults),
         "duration_us": found.and_then(|found| Some(found.document.scenario().ok()?.duration.as_micros())),
         "end": result.end.name(),
         "sentence": result.sentence(),

@@ -146,7 +146,8 @@ impl Tolerances {
         let load = |load: Requests| json!({ "holder": rate(load.holder), "candidate": rate(load.candidate) });
         let mut json: Value = self.figures.iter().map(|known| (known.figure.name(), known.json())).collect();
         json["requests_per_second"] = json!(self.requests.map(load));
-        json["settings_us"] = self.settings.iter().map(|(name, value)| (*name, value.as_micros())).collect();
+        json["settings_us"] =
+            self.values.iter().map(|known| (known.setting.name, known.value.as_micros())).collect();
         json["margin"] = json!(self.margin.map(|own| json!({ "us": own.time.as_micros(), "ppm": own.ppm })));
         json["claims"] = claims::json(&self.claims());
         json["evidence"] = self.evidence.json();

@@ -139,14 +139,14 @@ fn threads_do_not_change_the_answer() {
 #[test]
 fn two_workers_at_once_are_reported_without_a_store() {
     let result = search(&without_store(), pauses(300), 100);
-    assert_eq!(result.found.as_ref().unwrap().document, result.concurrent.as_ref().unwrap().document);
+    assert_eq!(result.found.as_ref().unwrap().document, result.concurrent().unwrap().document);
     assert!(
         result.sentence().starts_with("Two workers work at once after one fault."),
         "{}",
         result.sentence()
     );
     assert!(
-        scenario::simulate(&result.concurrent.unwrap().document.scenario().unwrap()).assessment.is_unsafe
+        scenario::simulate(&result.concurrent().unwrap().document.scenario().unwrap()).assessment.is_unsafe
     );
 }
 

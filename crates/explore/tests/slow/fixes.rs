@@ -119,7 +119,7 @@ fn an_interrupted_search_claims_only_what_it_has_found() {
     let mut search = FixSearch::of(&story("redis")).unwrap().with_budget(1_000_000);
     let (mut runs, mut found) = (0, 0);
     assert_eq!(search.result().runs, 0);
-    while !search.has_all_fixes() {
+    while !search.result().is_over {
         let fixes = search.result();
         assert!(fixes.runs <= runs + 1, "{} after {runs}, at {}", fixes.runs, search.progress());
         assert!(fixes.summary().ends_with("The search has not finished."));

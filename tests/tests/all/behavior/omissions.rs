@@ -81,7 +81,6 @@ fn a_green_verdict_names_the_condition_once() {
         let safety = Safety::Protected(Span::from_secs(60));
         let headline = explore::with_safety(&run, run.headline.clone(), &safety);
         assert_eq!((headline.tone, headline.outlook.matches(&condition()).count()), (Tone::Good, 1));
-        assert!(explore::brief_outlook(&run, run.headline.clone(), &safety).contains(&condition()));
     }
 }
 

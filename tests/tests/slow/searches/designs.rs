@@ -359,5 +359,5 @@ fn two_workers_with_a_store_each_violate_safety_in_every_answer() {
     .unwrap();
     assert_eq!(strip.share(explore::Outcome::Harm), 1.0);
     let result = search(&document, &[FaultKind::Partition], 500).result;
-    assert!(result.found.is_some() && result.concurrent.is_some());
+    assert!(result.found.is_some() && result.concurrent().is_some());
 }

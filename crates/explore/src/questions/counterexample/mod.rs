@@ -344,7 +344,7 @@ impl CounterexampleSearch {
             run.is_ok_and(|run| run.assessment.is_unsafe && run.assessment.data == Data::NotModelled)
         };
         let result = SearchResult {
-            concurrent: found.clone().filter(is_concurrent),
+            is_concurrent: found.as_ref().is_some_and(is_concurrent),
             judged: if !self.space.survey.gets_work_done && found.is_none() { 0 } else { self.judged },
             found,
             runs: self.spent.runs,

@@ -47,8 +47,7 @@ pub struct SearchResult {
     /// Number of simulations.
     pub runs: u64,
     pub covered: Coverage,
-    /// The same as `found`, if two workers work at once in its run and no common store judges that.
-    pub concurrent: Option<Counterexample>,
+    pub(super) is_concurrent: bool,
     /// Number of runs that settled or did harm. Runs that plan or reduce faults do not count. 0 if nothing was
     /// found in a program that gets no work done.
     pub judged: u64,
@@ -139,6 +138,11 @@ pub struct Coverage {
 }
 
 impl SearchResult {
+    /// Returns what was found, if two workers work at once in its run and no common store judges that.
+    pub fn concurrent(&self) -> Option<&Counterexample> {
+        if self.is_concurrent { self.found.as_ref() } else { None }
+    }
+
     /// Returns the claim that the faults that were found violate safety. Without them, the search claims nothing.
     pub fn claims(&self) -> Vec<Claim> {
         let claim = |found: &Counterexample, statement| {
@@ -150,7 +154,6 @@ impl SearchResult {
                 .shown_by(Vec::new())
         };
         let harm = self.found.iter().map(|found| claim(found, Statement::Always(Outcome::Harm)));
-        harm.chain(self.concurrent.iter().map(|found| claim(found, Statement::Shows(Failure::Damage))))
-            .collect()
+        harm.chain(self.concurrent().map(|found| claim(found, Statement::Shows(Failure::Damage)))).collect()
     }
 }

@@ -276,7 +276,7 @@ impl Fix {
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Cost {
     /// Longest time until a waiting worker takes over from a holder that crashes: the data sheet's
-    /// [figure](crate::Figure::TakeoverCrash). Until the search [has all fixes](FixSearch::has_all_fixes), and if the sheet
+    /// [figure](crate::Figure::TakeoverCrash). Until the search [is over](Fixes::is_over), and if the sheet
     /// has no such figure, it is the time after one crash just after the grant.
     pub takeover: Span,
     /// False if nobody took over in the simulated time. `takeover` is then a lower bound.

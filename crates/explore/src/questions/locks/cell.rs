@@ -149,6 +149,11 @@ impl Cell {
         Mark::of_data(self.harm(), self.is_at_risk, self.data).max(self.of_work)
     }
 
+    /// Returns the mark of a place in a table. One without a cell is unknown.
+    pub fn mark_of(place: Option<&Self>) -> Mark {
+        place.map_or(Mark::Unknown, Self::mark)
+    }
+
     /// Returns false if the job is not done even without a fault.
     pub(crate) const fn gets_work_done(&self) -> bool {
         self.found.gets_work_done && !self.lacks_token

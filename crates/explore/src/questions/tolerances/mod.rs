@@ -44,15 +44,13 @@ use crate::kit::claim::{Claim, Extent};
 /// The data sheet of a configuration.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tolerances {
-    /// The holder's settings, under their names in the product.
-    pub settings: Vec<(&'static str, Span)>,
     /// The figures that were asked for, in the order of [`Figure::ALL`].
     pub figures: Vec<Tolerance>,
     /// Load on the lock service without a fault; `None` if the client does not keep the lock.
     pub requests: Option<Requests>,
     /// Number of simulations.
     pub runs: u64,
-    /// The same settings, with their units and limits.
+    /// The holder's settings, with their units and limits.
     pub values: Vec<SettingValue>,
     /// Basis of the model of the holder's product.
     pub evidence: Evidence,

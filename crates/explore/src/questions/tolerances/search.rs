@@ -154,10 +154,8 @@ impl ToleranceSearch {
         } else {
             None
         };
-        let values = self.configuration.settings();
         Tolerances {
-            settings: values.iter().map(|known| (known.setting.name, known.value)).collect(),
-            values,
+            values: self.configuration.settings(),
             evidence: self.configuration.client().evidence(),
             configuration: self.configuration.clone(),
             without_fault,

@@ -115,7 +115,7 @@ impl LockReport<'_> {
     fn cells_json(self, row: &LockRow, cells: &[Option<Cell>]) -> Map<String, Value> {
         let reason = if row.problem.is_some() { row.needs() } else { Some(NO_RESULT.to_owned()) };
         let entry = |fault: LockFault, cell: Option<&Cell>| {
-            let empty = || json!({ "mark": Mark::Unknown.name(), "data": null, "availability": null, "text": reason, "link": null, "coverage": null, "claims": [] });
+            let empty = || json!({ "mark": Cell::mark_of(cell).name(), "data": null, "availability": null, "text": reason, "link": null, "coverage": null, "claims": [] });
             (fault.name().to_owned(), cell.map_or_else(empty, Cell::json))
         };
         let mut entries: Vec<_> =

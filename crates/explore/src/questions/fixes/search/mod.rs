@@ -277,12 +277,6 @@ impl FixSearch {
         }
     }
 
-    /// Returns true if the fixes, their costs and their order are final. Their limits decide the order, so this is the end of
-    /// the search.
-    pub fn has_all_fixes(&self) -> bool {
-        self.round == Round::Over
-    }
-
     /// Returns the intermediate or final result.
     pub fn result(&self) -> Fixes {
         let mut search = self.clone();
