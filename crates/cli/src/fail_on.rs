@@ -32,7 +32,7 @@ impl FailOn {
             Finding::Absent => CommandOutcome::Done,
             Finding::Present => CommandOutcome::Failed,
             Finding::Unknown(reason) => {
-                print_warning(&format!("--fail-on cannot decide, because {reason}"));
+                print_warning(&format!("--fail-on cannot decide, because {}", reason.text()));
                 CommandOutcome::Unknown
             }
         }
@@ -44,15 +44,40 @@ impl FailOn {
 pub(crate) enum Finding {
     Absent,
     /// The command cannot tell, for this reason.
-    Unknown(&'static str),
+    Unknown(Reason),
     Present,
 }
 
-const NOT_MODELLED: Finding = Finding::Unknown("the workers have no common store, so damage is not modelled");
-const NOT_SETTLED: Finding = Finding::Unknown("a run has not settled");
-const NO_WORK: Finding = Finding::Unknown("no work gets done");
-/// Searches stop at a violation, so other faults can still do damage.
-const STOPPED: Finding = Finding::Unknown("the search ended at a safety violation without damage");
+/// Of several reasons, the greatest is printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Reason {
+    NoResult,
+    AtRisk,
+    NotSettled,
+    NoneJudged,
+    NoWork,
+    /// Searches stop at a violation, so other faults can still do damage.
+    Stopped,
+    NotCovered,
+    Interrupted,
+    NotModelled,
+}
+
+impl Reason {
+    const fn text(self) -> &'static str {
+        match self {
+            Self::NoResult => "a cell has no result",
+            Self::AtRisk => "a cell is at risk",
+            Self::NotSettled => "a run has not settled",
+            Self::NoneJudged => "no run with a fault was judged",
+            Self::NoWork => "no work gets done",
+            Self::Stopped => "the search ended at a safety violation without damage",
+            Self::NotCovered => "the search ended before it had covered each fault",
+            Self::Interrupted => "the search was interrupted",
+            Self::NotModelled => "the workers have no common store, so damage is not modelled",
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Findings {
@@ -85,7 +110,11 @@ impl Findings {
     }
 
     fn of_assessment(assessment: Assessment, verdict: &Verdict) -> Self {
-        let otherwise = if assessment.unsettled.is_some() { NOT_SETTLED } else { Finding::Absent };
+        let otherwise = if assessment.unsettled.is_some() {
+            Finding::Unknown(Reason::NotSettled)
+        } else {
+            Finding::Absent
+        };
         Self {
             damage: damage_of(assessment.data),
             violation: if assessment.violates_safety(verdict) { Finding::Present } else { otherwise },
@@ -103,35 +132,42 @@ impl Findings {
             let shown = found.document.scenario().map(|scenario| Trial::new(&scenario).settle());
             let damage = match shown.map(|run| run.assessment.data) {
                 Ok(Data::Damaged) => Finding::Present,
-                Ok(Data::NotModelled) => NOT_MODELLED,
-                Ok(Data::Intact | Data::Open) | Err(_) => STOPPED,
+                Ok(Data::NotModelled) => Finding::Unknown(Reason::NotModelled),
+                Ok(Data::Intact | Data::Open) | Err(_) => Finding::Unknown(Reason::Stopped),
             };
             return Self { damage, violation: Finding::Present };
         }
         let violation = if result.end == SearchEnd::Interrupted {
-            Finding::Unknown("the search was interrupted")
+            Finding::Unknown(Reason::Interrupted)
         } else if !answer.gets_work_done {
-            NO_WORK
+            Finding::Unknown(Reason::NoWork)
         } else if !result.unjudged.is_empty() {
-            NOT_SETTLED
+            Finding::Unknown(Reason::NotSettled)
         } else if result.judged <= 1 {
             // The first run of a search has no fault.
-            Finding::Unknown("no run with a fault was judged")
+            Finding::Unknown(Reason::NoneJudged)
         } else if !answer.has_covered_each_fault() {
-            Finding::Unknown("the search ended before it had covered each fault")
+            Finding::Unknown(Reason::NotCovered)
         } else {
             Finding::Absent
         };
-        Self { damage: if result.scope.has_store { violation } else { NOT_MODELLED }, violation }
+        Self {
+            damage: if result.scope.has_store { violation } else { Finding::Unknown(Reason::NotModelled) },
+            violation,
+        }
     }
 
     /// Returns the worst findings in rows of `compare`.
     pub(crate) fn of_rows<'a>(rows: impl Iterator<Item = &'a [Option<Cell>]>) -> Self {
-        let missing = Self::both(Finding::Unknown("a cell has no result"));
+        let missing = Self::both(Finding::Unknown(Reason::NoResult));
         let of_row = |cells: &[Option<Cell>]| {
             let does_work = cells.iter().flatten().any(|cell| cell.mark() != Mark::NotDone);
             let has_cells = cells.iter().any(Option::is_some);
-            let least = Self::both(if has_cells && !does_work { NO_WORK } else { Finding::Absent });
+            let least = Self::both(if has_cells && !does_work {
+                Finding::Unknown(Reason::NoWork)
+            } else {
+                Finding::Absent
+            });
             cells.iter().map(|cell| cell.as_ref().map_or(missing, Self::of_cell)).fold(least, Self::worst)
         };
         rows.map(of_row).reduce(Self::worst).unwrap_or(missing)
@@ -142,12 +178,19 @@ impl Findings {
         if cell.has_own_retry() {
             Self::both(Finding::Present)
         } else if cell.is_unsafe() {
-            let damage = if damage == Finding::Absent { STOPPED } else { damage };
+            let damage = if damage == Finding::Absent { Finding::Unknown(Reason::Stopped) } else { damage };
             Self { damage, violation: Finding::Present }
         } else if cell.is_at_risk {
-            Self::both(Finding::Unknown("a cell is at risk"))
+            Self::both(Finding::Unknown(Reason::AtRisk))
         } else {
-            Self { damage, violation: if cell.data == Data::Open { NOT_SETTLED } else { Finding::Absent } }
+            Self {
+                damage,
+                violation: if cell.data == Data::Open {
+                    Finding::Unknown(Reason::NotSettled)
+                } else {
+                    Finding::Absent
+                },
+            }
         }
     }
 }
@@ -155,8 +198,8 @@ impl Findings {
 const fn damage_of(data: Data) -> Finding {
     match data {
         Data::Intact => Finding::Absent,
-        Data::NotModelled => NOT_MODELLED,
-        Data::Open => NOT_SETTLED,
+        Data::NotModelled => Finding::Unknown(Reason::NotModelled),
+        Data::Open => Finding::Unknown(Reason::NotSettled),
         Data::Damaged => Finding::Present,
     }
 }
