@@ -155,7 +155,7 @@ impl LengthSearch<'_> {
                 work,
             ))
         })?;
-        let lengths = Vary { path: self.fault.span().into(), from: span(1), to: span(longest) };
+        let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
         let search = || {
             let search = StripSearch::of_own_path(&document()?, &lengths)?;
             Some(search.beginning_with(first.clone()?).seeking_rejections())

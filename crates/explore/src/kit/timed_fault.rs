@@ -72,7 +72,7 @@ impl TimedFault {
 
     /// Returns all starts.
     pub(crate) fn starts(&self) -> Vary {
-        Vary { path: self.at().into(), from: Span::ZERO, to: span(self.duration) }
+        Vary { path: self.at(), from: Span::ZERO, to: span(self.duration) }
     }
 
     /// Returns the document with another length.

@@ -31,7 +31,7 @@ impl Layout {
 /// Returns the tooltip of the commit, the chip or the arrow at a point, with the area above which it belongs.
 pub fn protocol_tip(run: &Run, layout: &Layout, point: Point, tolerance: f64) -> Option<(String, Rect)> {
     let commit = layout.servers.commits.iter().find(|mark| mark.area().contains(point));
-    let chip = layout.servers.chips.iter().filter(|chip| chip.rect.contains(point)).last();
+    let chip = layout.servers.chips.iter().rfind(|chip| chip.rect.contains(point));
     match (commit, chip) {
         (Some(mark), _) if mark.is_strong || chip.is_none() => {
             let commit = &run.logs().commits[mark.commit];

@@ -65,7 +65,6 @@ impl<'a> Refuter<'a> {
             (.., Varied::Duration(path)) => self.vary_duration(&covered, path)?,
             (.., Varied::OwnFault { id, any_point }) => self.vary_own_fault(&covered, id, *any_point)?,
             (.., Varied::Added(fault)) => self.add_fault(&covered, *fault)?,
-            (.., other) => panic!("the refuter cannot draw from {other:?}"),
         }
         match &self.claim.witness {
             None => Ok(()),
@@ -79,7 +78,6 @@ impl<'a> Refuter<'a> {
                     (None, _) => Err(Refutation::new("the witness cannot be applied", &subject)),
                 }
             }
-            Some(other) => panic!("the refuter cannot run {other:?}"),
         }
     }
 

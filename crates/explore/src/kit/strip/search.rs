@@ -169,7 +169,7 @@ impl StripSearch {
     /// Takes the starts between two steps from the catalogue, if the start of a fault varies.
     fn plan_between_steps(&mut self) {
         let Some(id) = self.vary.fault_with(FaultKey::AT) else { return };
-        let Some(fault) = OwnFault::of(&self.document, &id) else { return };
+        let Some(fault) = OwnFault::of(&self.document, id) else { return };
         self.cost += fault.steps();
         let starts = fault.between_steps().into_iter();
         self.between_steps.left = starts.filter(|start| self.is_open_between_steps(*start)).collect();
