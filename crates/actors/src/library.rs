@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 /// Behavior of a particular client library. The default is that of a library without any of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LibraryBehavior {
     /// True if a holder ends its renewals for good when its lease has ended by its own count.
     pub never_renews_expired_lease: bool,

@@ -18,7 +18,6 @@ pub enum ClockOwner {
 
 /// Clock by which the leases of a run are over.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct DecidingClock {
     pub owner: ClockOwner,
     pub is_wall: bool,

@@ -5,7 +5,6 @@ use judge::trial::Judged;
 
 /// Results of other runs, for `scenario::Run::headline_with`.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Outlook {
     /// The same run, continued until it has settled, if that shows something new.
     pub longer: Option<Judged>,

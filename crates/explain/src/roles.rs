@@ -17,7 +17,6 @@ pub(crate) use super::trials::Tried;
 
 /// Role of a fault: the first of these that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FaultRole {
     /// The fault is among the tested causes.
     Causes,

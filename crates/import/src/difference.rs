@@ -16,7 +16,6 @@ pub struct Difference {
 
 /// Subject of a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Fact {
     /// Party that holds the lock. A line that shows only that its writer does not hold it has no value.
     Holder,
@@ -57,7 +56,6 @@ impl Fact {
 
 /// Value of a [`Fact`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FactValue {
     /// There is no such event or party.
     None,

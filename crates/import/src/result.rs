@@ -31,7 +31,6 @@ pub struct Import {
 
 /// An input, and the use that was made of it.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Input {
     pub name: String,
     /// True if it gave events or settings.
@@ -52,7 +51,6 @@ pub struct Input {
 
 /// A line, with what was taken from it.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Line {
     /// Number in its input, from 1.
     pub number: u64,
@@ -66,7 +64,6 @@ pub struct Line {
 
 /// Use that was made of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LineUse {
     Used,
     /// The simulation lacks its event, or contradicts it.
@@ -133,7 +130,6 @@ pub struct Assumed {
 
 /// Kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Kind {
     /// The party began to wait for the lock.
     Waiting,
@@ -196,7 +192,6 @@ impl Kind {
 
 /// Reason for which a request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Cause {
     /// The connection was refused, or there was no route.
     Refused,
@@ -281,7 +276,6 @@ impl fmt::Display for Assumed {
 
 /// Reason for which there is no scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Error {
     /// The inputs are larger than [`BYTES_MAX`].
     TooLarge,

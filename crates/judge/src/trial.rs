@@ -56,7 +56,6 @@ pub struct Judged {
 /// How far a worker has come since its process started. Steps count in the order in which they are written, without the loops
 /// around them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StepsReached {
     /// Number of the first steps of its program, up to the furthest one that it has begun.
     pub program: usize,

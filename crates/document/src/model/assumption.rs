@@ -12,7 +12,6 @@ use format::base::{FaultKey, Path};
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Assumption {
     /// Path of the value, such as "lock.ttl". "fault.ID.kind" marks a whole fault as assumed.
     pub key: String,

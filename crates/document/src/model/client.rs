@@ -12,7 +12,6 @@ use super::{
 /// Effective settings of a worker: after inheritance, its `client` preset and the defaults of the lock service. The
 /// simulation runs with these.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Client<'a> {
     pub scenario: &'a Scenario,
     pub worker: &'a Worker,

@@ -10,7 +10,6 @@ use format::values::duration::Dur;
 #[derive(Clone, Debug, Default, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Focus {
     /// First instant in view. Default: shortly before the first step of the explanation.
     #[serde(default)]

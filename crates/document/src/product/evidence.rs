@@ -46,7 +46,6 @@ impl Omission {
 
 /// Way in which the behavior of a product is known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum EvidenceLevel {
     /// The tests compare the model with a recording of the real product.
     Measured,
@@ -67,7 +66,6 @@ impl EvidenceLevel {
 
 /// The basis of a result: the preset of a worker, or else its lock service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Evidence {
     /// Title of the product; empty if the scenario has none.
     pub product: &'static str,

@@ -51,7 +51,6 @@ use self::generated::{DEFAULTS, PASS_TOKEN, PRESETS, SAMPLES, SERVICES, SIGNS};
 
 /// A client library or a lock service.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Product {
     /// Name for sentences. Empty for a service that is no particular product.
     pub title: &'static str,
@@ -78,7 +77,6 @@ pub struct Product {
 
 /// A behavior of a client that the file of each product describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Question {
     /// Renews the lease by itself.
     Renews,
@@ -107,7 +105,6 @@ pub enum SecondAcquire {
 
 /// A behavior of a library for which documents have no key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FixedBehavior {
     /// Ends the renewals for good when the lease has expired by the client's own clock.
     NeverRenewsExpiredLease,

@@ -18,7 +18,6 @@ const DRIFT_MIN: Span = Span::from_millis(2);
 
 /// A duration that the user of a product can set.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Setting {
     /// Name on data sheets, such as "RenewDeadline".
     pub name: &'static str,
@@ -52,7 +51,6 @@ pub struct Setting {
 
 /// Meaning of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Role {
     /// Time after which the lock of a silent holder is free.
     Lease,
@@ -91,7 +89,6 @@ pub(super) enum Renewal {
 
 /// A setting with a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SettingValue {
     pub setting: &'static Setting,
     pub value: Span,

@@ -42,7 +42,6 @@ pub struct Snippet {
 
 /// One setting as its product takes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SettingText {
     pub name: &'static str,
     pub text: String,

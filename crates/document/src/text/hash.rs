@@ -5,7 +5,6 @@ use std::fmt;
 /// A 32-bit FNV-1a hash, displayed as eight hexadecimal digits. It needs no tables, which a CRC would add to the
 /// page. Links contain it, so it must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TextHash(u32);
 
 impl TextHash {

@@ -18,7 +18,6 @@ use crate::words::phrases::{effect_words, quantity};
 
 /// The words of a run's pictures.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Terms {
     /// Name of the lock service, such as "ZooKeeper"; empty if there is none.
     pub service: &'static str,
@@ -37,7 +36,6 @@ pub struct Terms {
 
 /// The words of a store.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct StoreTerms {
     pub process: ProcessId,
     pub check: Check,

@@ -8,7 +8,6 @@ use crate::facts::IncidentKind;
 
 /// Colour of a `scenario::Banner`. It rates one run, and says nothing about other faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub enum Colour {
     /// None of the others.
     #[default]

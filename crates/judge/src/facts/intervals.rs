@@ -8,7 +8,6 @@ use crate::world::topology::{PlannedFault, Topology};
 
 /// Time for which the target of a fault was paused, down or cut off without a break.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FaultInterval {
     pub from: SimTime,
     /// End of the interval; `None` if it lasts until the end of the simulation.

@@ -53,7 +53,6 @@ pub struct Lease {
 
 /// A grant on one of several independent servers, such as a key of Redlock.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct GrantCopy {
     pub server: ProcessId,
     pub worker: ProcessId,

@@ -79,7 +79,6 @@ pub struct SentWrite {
 /// Time in which a worker repeated a request, because its store did not answer or was not ready, or waited for a lost message or
 /// for a store that is paused or down.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct StoreWait {
     pub worker: ProcessId,
     pub store: ProcessId,

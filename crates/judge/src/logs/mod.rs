@@ -21,7 +21,6 @@ use crate::world::topology::Topology;
 
 /// The history of all servers' logs. Its lists are in order of time.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ServerLogs {
     pub entries: Vec<Entry>,
     pub writes: Vec<LogWrite>,
@@ -31,7 +30,6 @@ pub struct ServerLogs {
 
 /// An entry, whichever servers have it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Entry {
     /// Index in [`Facts::leases`] of the first grant that the entry has led to.
     pub lease: Option<usize>,
@@ -66,7 +64,6 @@ impl Entry {
 
 /// A server stores entries, or a snapshot.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct LogWrite {
     pub at: SimTime,
     pub server: ProcessId,
@@ -81,7 +78,6 @@ pub struct LogWrite {
 
 /// A leader advances its commit index.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Commit {
     pub at: SimTime,
     pub leader: ProcessId,

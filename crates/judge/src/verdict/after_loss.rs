@@ -9,7 +9,6 @@ use crate::world::topology::Topology;
 
 /// A time in which a worker goes on with its program, after both its lease and its belief in it have ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WorkAfterLoss {
     pub worker: ProcessId,
     pub from: SimTime,

@@ -28,7 +28,6 @@ pub enum Removal {
 
 /// Change of a message that the start and the end of its leases do not show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]
-#[non_exhaustive]
 pub enum MessageChange {
     /// A check has put the message back in the queue.
     Requeued,

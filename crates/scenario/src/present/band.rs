@@ -6,7 +6,6 @@ use kernel::{STEP_MICROS, Span};
 
 /// Consecutive values that were tried and had the same result. Those between them were not all tried.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BandPart {
     pub first: Span,
     pub last: Span,
@@ -33,7 +32,6 @@ impl BandPart {
 
 /// The results for a range of values. They are samples, and prove nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Band {
     /// Name of its lane or row.
     pub name: String,

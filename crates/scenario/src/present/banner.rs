@@ -7,7 +7,6 @@ use super::run::Run;
 
 /// The result of one run. Its headline and its colour are final as soon as the run is simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Banner {
     pub colour: Colour,
     pub headline: String,
@@ -22,7 +21,6 @@ pub struct Banner {
 
 /// The user's latest move, which the last detail of a [`Banner`] is about.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Move<'a> {
     /// The scenario was opened.
     Opened,

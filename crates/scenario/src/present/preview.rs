@@ -8,7 +8,6 @@ use kernel::SimTime;
 
 /// The result that the [`Banner`](crate::Banner) of a scenario would show.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Preview {
     pub colour: Colour,
     pub headline: String,

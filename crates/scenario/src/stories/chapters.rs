@@ -2,7 +2,6 @@
 
 /// A story that the page's header leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Chapter {
     /// Name under which the page stores the user's progress.
     pub name: &'static str,
@@ -31,7 +30,6 @@ pub struct Chapter {
 
 /// Two lines of a chapter's narration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChapterCaption {
     pub sentence: &'static str,
     /// May be empty.
@@ -40,7 +38,6 @@ pub struct ChapterCaption {
 
 /// A story that continues a chapter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChapterSequel {
     /// Name of the story.
     pub story: &'static str,
@@ -50,7 +47,6 @@ pub struct ChapterSequel {
 
 /// A variant that a chapter offers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChapterMove {
     /// Name of the variant.
     pub variant: &'static str,

@@ -2,7 +2,6 @@
 
 /// A lesson of the course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CourseLesson {
     /// Name of the story that has the lesson's steps.
     pub story: &'static str,

@@ -61,7 +61,6 @@ pub struct Link {
 
 /// A second run: that of the same document with some changes.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Comparison {
     /// Noun phrase for the run, such as "lease of 20s".
     pub name: String,

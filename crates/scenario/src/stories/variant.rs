@@ -13,7 +13,6 @@ const ABOUT_THE_RUN: [&str; 2] = ["expect", "step"];
 
 /// A scenario as it is written, or one of its variants.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Variant {
     /// `None` for the scenario as it is written.
     pub name: Option<String>,
@@ -24,7 +23,6 @@ pub struct Variant {
 
 /// The result of [`Variant::move_to`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct MovedDocument {
     pub document: Document,
     /// Paths of the edits that the move has replaced, or that are invalid after it, such as the lag of Redis with etcd.

@@ -54,7 +54,6 @@ const VARIANTS: [Variant; 2] = [
 
 /// A lock service with its client.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LockChoice {
     /// Name on the command line: "redis", "shedlock", "shedlock:redis".
     pub name: String,

@@ -34,7 +34,6 @@ const SLACK: Span = Span::from_secs(10);
 
 /// The answers from which *New* and `fencepost new` make a document. `None` and empty texts stand for usual values.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct System {
     pub workload: Workload,
     pub lock: &'static LockChoice,

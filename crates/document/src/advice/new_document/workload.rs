@@ -2,7 +2,6 @@
 
 /// Use of a lock, which decides the workers' program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Workload {
     ScheduledJob,
     QueueConsumer,
@@ -15,7 +14,6 @@ pub enum Workload {
 
 /// Words and defaults of a workload.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct WorkloadText {
     /// Name on the command line.
     pub name: &'static str,

@@ -5,7 +5,6 @@ use super::with_note;
 
 /// The model to use for a product.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StandIn {
     /// Name of the product in sentences.
     pub title: String,

@@ -9,7 +9,6 @@ use kernel::{FaultId, ProcessId, SimTime};
 
 /// Result of comparing a run with the same run without one fault.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct FaultEffect {
     /// Index in [`Topology::faults`](crate::Topology::faults).
     pub fault: FaultId,
@@ -57,7 +56,6 @@ impl FaultEffect {
 
 /// Place at which the run without a fault first differs.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct FaultDifference {
     pub at: SimTime,
     /// Worker whose lease, hold or write differs.

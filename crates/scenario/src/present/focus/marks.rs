@@ -15,7 +15,6 @@ use crate::present::system::Message;
 
 /// An event that a picture needs besides the steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FocusMark {
     pub at: SimTime,
     /// Process that acts or is affected.
@@ -25,7 +24,6 @@ pub struct FocusMark {
 
 /// Fact that a mark is about. Its numbers are indices in the lists of [`Facts`](crate::Facts).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum MarkSubject {
     /// An incident of a worker.
     Incident(usize, IncidentRole),
@@ -63,7 +61,6 @@ pub enum MarkSubject {
 
 /// Reason for which an incident matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum IncidentRole {
     /// A later write relies on this read.
     Read,
@@ -83,7 +80,6 @@ pub enum IncidentRole {
 
 /// Reason for which a write matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WriteRole {
     /// The claim with which the next holder shuts out a stale writer, in time or not.
     Claim,
@@ -101,7 +97,6 @@ pub enum WriteRole {
 
 /// Event in the life of a lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LeaseEvent {
     /// The last renewal of a lock that was lost, with the deadline that it set.
     LastRenewal { until: SimTime },
@@ -125,7 +120,6 @@ pub enum LeaseEvent {
 
 /// Event in an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ElectionEvent {
     /// The winner hears from the previous leader for the last time before its campaign.
     LastHeartbeat,

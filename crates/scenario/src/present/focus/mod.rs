@@ -26,7 +26,6 @@ use crate::present::system::Message;
 
 /// The point of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Focus {
     /// Outcome in at most 15 words, apart from names and nouns of the document that have several.
     pub summary: String,
@@ -71,7 +70,6 @@ pub struct Focus {
 
 /// An event on the way to the outcome.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct FocusStep {
     pub at: SimTime,
     /// Process that acts or is affected.

@@ -13,7 +13,6 @@ const ROUNDING: Span = Span::from_millis(5);
 
 /// An interval in which one thing kept the next worker out.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct WaitPart {
     pub from: SimTime,
     pub until: SimTime,

@@ -17,7 +17,6 @@ use super::{Behaviour, Program, Source, programs};
 
 /// Something without which a run would be unsafe, or would not survive the failure of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Assumption {
     /// "This assumes that the client renews the lease."
     pub sentence: String,

@@ -6,7 +6,6 @@ use kernel::Span;
 
 /// Origin of a behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Source {
     Document,
     /// The worker's client library.
@@ -37,7 +36,6 @@ impl Source {
 
 /// An alternative of a behaviour.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Choice {
     /// Predicate for "the client": "renews the lease".
     pub text: &'static str,
@@ -47,7 +45,6 @@ pub struct Choice {
 
 /// One thing that a client does while the program runs.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Behaviour {
     pub workers: Vec<String>,
     /// Key that decides it: one of a worker, or a path in `lock`.

@@ -7,7 +7,6 @@ use super::fields::{Field, FieldKind, NewStep, Place};
 
 /// A change of one line.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum LineEdit {
     Add(NewStep),
     /// Removes a step, or the whole shutdown. The steps of a loop stay.

@@ -8,7 +8,6 @@ use super::lines::{Line, store};
 
 /// A value of a line.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Field {
     pub label: &'static str,
     pub kind: FieldKind,
@@ -17,7 +16,6 @@ pub struct Field {
 
 /// Meaning of a field. Where a variant has a key, it is that of the step.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum FieldKind {
     Duration(&'static str),
     Count(&'static str),
@@ -57,7 +55,6 @@ impl Line {
 
 /// A step to add.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NewStep {
     pub text: String,
     pub(super) step: Table,

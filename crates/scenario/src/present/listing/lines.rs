@@ -4,7 +4,6 @@ use document::model::{Listing, Passes, Scenario, Step, Store, Worker};
 
 /// A line of a listing.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Line {
     /// Number of loops and headings around the line.
     pub depth: usize,

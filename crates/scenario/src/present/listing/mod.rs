@@ -46,7 +46,6 @@ pub use self::text::{changed_lines, text};
 
 /// The listing of the workers that share a program.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Program {
     pub workers: Vec<String>,
     /// The program, and then the steps of the shutdown. The number of a line is its index plus 1.

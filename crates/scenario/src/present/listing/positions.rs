@@ -16,7 +16,6 @@ const INPUTS_MAX: u64 = 200_000;
 
 /// The place of a worker in its program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Position {
     pub worker: ProcessId,
     /// Index of the line.
@@ -26,7 +25,6 @@ pub struct Position {
 
 /// A time that a worker spends at a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Visit {
     pub worker: ProcessId,
     /// Index of the line.

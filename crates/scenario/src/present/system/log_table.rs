@@ -16,7 +16,6 @@ const AROUND: u64 = 3;
 
 /// The logs at one instant. A server of Redis has no log, so its row has the grants that it has stored.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct LogTable {
     pub at: SimTime,
     /// False for Redis, whose grants count without a commit.
@@ -28,7 +27,6 @@ pub struct LogTable {
 
 /// The log of a server. For one that is down, it is the log on its disk.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct LogRow {
     pub node: Node,
     pub role: Option<ServerRole>,
@@ -39,7 +37,6 @@ pub struct LogRow {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct LogCell {
     pub index: u64,
     /// The worker's name for a request, and otherwise the content, such as "term 2".

@@ -21,7 +21,6 @@ const HOPS_OF_CLAIM: usize = 4;
 
 /// A message from its sending to its arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Message {
     /// The record that sends it; [`RecordId::NONE`] for the copy of a grant that never leaves a Redis primary.
     pub record: RecordId,
@@ -43,7 +42,6 @@ pub struct Message {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Topic {
     /// A request to a lock server or a store, or its answer.
     Request,
@@ -54,7 +52,6 @@ pub enum Topic {
 
 /// The importance of a message, from the least to the greatest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Prominence {
     /// An answer between servers, or an append without entries, that has no effect. Also any message of a store.
     Idle,

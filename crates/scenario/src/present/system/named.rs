@@ -12,7 +12,6 @@ use crate::present::run::Run;
 
 /// The entry that the steps are about, and the instants at which the servers' logs show most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EntryInQuestion {
     /// Index in [`ServerLogs::entries`](crate::logs::ServerLogs::entries).
     pub entry: usize,

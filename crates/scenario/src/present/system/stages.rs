@@ -16,7 +16,6 @@ const CAUSES_MAX: usize = 32;
 
 /// A part of a commit or a failover that is worth watching in the picture "Now".
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Stage {
     pub from: SimTime,
     /// The last instant that still shows what the sentence says.
