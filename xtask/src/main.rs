@@ -42,8 +42,7 @@ use crate::setup::Tool;
 struct Arguments {
     #[command(subcommand)]
     task: Task,
-    /// Install missing browsers with apt, and Debian's Rust if rustup cannot add the WebAssembly
-    /// target; needs root
+    /// Install missing browsers with apt; needs root
     #[arg(long, global = true)]
     install_system_packages: bool,
 }

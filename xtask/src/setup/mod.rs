@@ -4,7 +4,6 @@ pub(crate) mod cache;
 mod cargo_tool;
 pub(crate) mod conda;
 pub(crate) mod debian;
-mod debian_rust;
 mod installer;
 pub(crate) mod npm;
 mod system;

@@ -129,7 +129,7 @@ impl Tool {
         let complete = |home: PathBuf| cache::is_complete(&home).then_some(home);
         let modules = |package| Some(complete(project.tools().join(package))?.join("node_modules"));
         match self.source() {
-            Source::Rustup => wasm_target::find(project),
+            Source::Rustup => wasm_target::find(),
             Source::Cargo(tool) => tool.find(project),
             Source::Conda(packages) => complete(conda_home(project, packages)).map(Installation::At),
             Source::NpmPrograms(package) => Some(Installation::ForPath(modules(package)?.join(".bin"))),
@@ -140,7 +140,7 @@ impl Tool {
 
     pub(super) fn install(self, project: &Project) -> Result<Installation> {
         match self.source() {
-            Source::Rustup => wasm_target::install(project)?,
+            Source::Rustup => wasm_target::install()?,
             Source::Cargo(tool) => tool.install(project)?,
             Source::Conda(packages) => {
                 cache::once(&conda_home(project, packages), |home| conda::install(home, packages))?;
