@@ -42,6 +42,7 @@ pub use self::advice::risks;
 pub use self::check::hints::StandIn;
 pub use self::document::Document;
 pub use self::edit::changes::{Change, ValueChange};
+pub use self::edit::keys_of;
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
 pub use self::text::fault_text;

@@ -33,6 +33,16 @@ const DEPTH_MAX: usize = 64;
 /// Top-level keys whose values are lists.
 const LISTS: [&str; 7] = ["host", "store", "worker", "sweeper", "fault", "expect", "step"];
 
+/// Returns all keys of an owner, with those of nested tables. A kind of lock declares its own.
+pub fn keys_of(owner: Owner) -> impl Iterator<Item = &'static str> {
+    let of_kinds = locks::KEYS.iter().copied().flatten().filter(move |_| owner == Owner::Lock);
+    owner.keys().iter().copied().chain(of_kinds.map(|(key, _)| *key))
+}
+
+fn is_key(owner: Owner, key: &str) -> bool {
+    owner.has(key) || keys_of(owner).any(|known| known == key)
+}
+
 impl Document {
     /// Sets the value at `path`. The text is parsed as TOML where possible ("3", "true", `["n1"]`,
     /// `{ poll = "1s" }`) and is a string otherwise ("8s", "unfenced"). If the current value is a
@@ -56,12 +66,12 @@ impl Document {
         let owner = path.owner();
         let location = self.resolve(path).map_err(|problem| {
             // Another value can leave no place for a known key, as `wait = "watch"` does for `wait.poll`.
-            let is_known = self.has_owner(path) && owner.has(path.key());
+            let is_known = self.has_owner(path) && is_key(owner, path.key());
             if is_known { EditError::InvalidValue(problem) } else { EditError::UnknownPath(problem) }
         })?;
         let before_key = usize::from(owner != Owner::Scenario) + usize::from(owner.is_named());
         let key = Location(location.0.get(before_key..).unwrap_or_default().to_vec()).to_string();
-        if !key.is_empty() && !owner.has(&key) {
+        if !key.is_empty() && !is_key(owner, &key) {
             return Err(EditError::UnknownPath(Problem::of_path(path, "unknown key", None)));
         }
         let value = self.typed_value(&location, value);
@@ -90,7 +100,8 @@ impl Document {
         let unknown = findings.find(|finding| {
             let path = Path::parse(&finding.location.to_string());
             let (_, last_key) = path.table_and_key();
-            let is_known = path.owner().keys().contains(&path.key()) || STEP_OPTIONS.contains(&last_key);
+            let is_known =
+                keys_of(path.owner()).any(|key| key == path.key()) || STEP_OPTIONS.contains(&last_key);
             finding.defect == Defect::UnknownKey && !is_known
         })?;
         Some(self.problem(unknown))

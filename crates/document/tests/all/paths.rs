@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use document::product::Preset;
-use document::{Document, EditError, FaultKey, Owner, Path, ValueChange, WorkerKey, skip_invalid};
+use document::{Document, EditError, FaultKey, Owner, Path, ValueChange, WorkerKey, keys_of, skip_invalid};
 use serde_json::Value;
 
 fn document() -> Document {
@@ -34,7 +34,7 @@ fn keys_in(schema: &Value, table: &Value) -> BTreeSet<String> {
 fn the_keys_are_those_of_the_schema() {
     let schema: Value =
         serde_json::from_str(include_str!("../../../../assets/schema/scenario.schema.json")).unwrap();
-    let listed = |owner: Owner| owner.keys().iter().map(ToString::to_string).collect::<BTreeSet<_>>();
+    let listed = |owner: Owner| keys_of(owner).map(ToString::to_string).collect::<BTreeSet<_>>();
     let mut of_root = schema["properties"].as_object().unwrap().clone();
     for owner in Owner::SECTIONS {
         let section = of_root.remove(owner.section()).unwrap();
@@ -49,7 +49,7 @@ fn the_keys_are_those_of_the_schema() {
 fn the_settings_of_presets_have_known_keys() {
     for setting in Preset::ALL.iter().flat_map(|library| library.product().settings()) {
         let path = Path::of_setting(setting.key, "a");
-        assert!(path.owner().keys().contains(&path.key()), "{path}");
+        assert!(keys_of(path.owner()).any(|key| key == path.key()), "{path}");
     }
 }
 
@@ -57,10 +57,10 @@ fn the_settings_of_presets_have_known_keys() {
 fn every_path_is_read_as_it_was_built() {
     for owner in Owner::SECTIONS.iter().chain([&Owner::Scenario]) {
         for name in ["A", "0", "renew", "ttl", "at", "lock", "pod.eu.example", "10.0.0.1", "wörker"] {
-            for key in owner.keys().iter().chain([&""]) {
+            for key in keys_of(*owner).chain([""]) {
                 let path = Path::parse(&Path::new(*owner, name, key).to_string());
                 let name = if owner.is_named() { name } else { "" };
-                assert_eq!((path.owner(), path.name(), path.key()), (*owner, name, *key));
+                assert_eq!((path.owner(), path.name(), path.key()), (*owner, name, key));
             }
         }
     }

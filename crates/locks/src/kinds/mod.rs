@@ -21,7 +21,7 @@ pub(crate) use message::ClientMessage;
 pub use message::{Msg, Peer};
 pub use query::{HolderQuery, HolderState, RequestPurpose};
 pub(crate) use query::{HolderReply, HolderRequest};
-pub use registry::{AnyReplica, AnyService, ClientKind, KINDS, Lock, Reply, Request};
+pub use registry::{AnyReplica, AnyService, ClientKind, KEYS, KINDS, Lock, Reply, Request};
 pub use server::{Server, ServerConfig};
 pub use types::{Disk, ServerTimer, ServerTypes, Write};
 pub(crate) use view::Describe;

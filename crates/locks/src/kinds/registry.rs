@@ -11,6 +11,7 @@
 use std::rc::Rc;
 
 use format::Read;
+use format::read::Keys as _;
 use kernel::TraceText as _;
 
 use super::prelude::{Kind, LockKind, LockSample};
@@ -38,6 +39,8 @@ macro_rules! locks {
 
         /// All kinds, in display order.
         pub const KINDS: &[&Kind] = &[$(crate::$module::Settings::KIND,)*];
+        /// The keys of each kind, with their comments.
+        pub const KEYS: &[&[(&str, &str)]] = &[$(crate::$module::Settings::KEYS,)*];
         pub(super) const SAMPLES: &[&[LockSample]] = &[$(crate::$module::Settings::SAMPLES,)*];
 
         /// Evaluates `$value` with the settings inside a [`Lock`]. Unlike a trait object, this leaves the methods that a

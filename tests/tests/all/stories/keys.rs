@@ -6,7 +6,7 @@ use fencepost_tests::cases;
 use fencepost_tests::listings::listed;
 
 fn assert_known(path: &Path) {
-    assert!(path.owner().keys().contains(&path.key()), "{path}");
+    assert!(document::keys_of(path.owner()).any(|key| key == path.key()), "{path}");
 }
 
 #[test]

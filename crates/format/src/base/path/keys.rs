@@ -47,30 +47,20 @@ keys! {
         STARTS "starts", STEP "step", SUBJECT "subject", TAKEAWAY "takeaway", TAKEOVER_GOAL "takeover_goal",
         TITLE "title", VARIANT "variant", VERSION "version",
     }
-    /// A key of some kind of lock service.
+    /// A key of some kind of lock service. Only nested keys, lists, and keys that code names need a constant.
     LockKey of Lock {
-        BACKGROUND_WRITES "background_writes", BEHAVIOR "behavior", CHECK_EVERY "check_every",
-        CHECK_PASSES "check_passes", CHECK_QUORUM "check_quorum", CHECKPOINT "checkpoint",
-        CHECKPOINT_EVERY "checkpoint.every", CHECKPOINT_UNIT "checkpoint.unit", CLAIM "claim", CLOCK "clock",
-        CLOCK_MARGIN "clock_margin", CONSISTENCY "consistency", CONTAINER_CHECK "container_check",
-        DELETE_PARENT "delete_parent", DELETED_AFTER "deleted_after", DEMOTED_AFTER "demoted_after",
-        DISK_LATENCY "disk_latency", DOWN_AFTER "down_after", DRIFT "drift", DURATION_OF "duration_of",
-        ELECTION_TIMEOUT "election_timeout", EPOCH "epoch", EXPIRY_CHECK "expiry_check",
-        FIRST_CHECK "first_check", GRACE "grace", HEALTH_CHECK "health_check", HEARTBEAT "heartbeat",
-        IDLE_TIMEOUT "idle_timeout", INITIAL_COUNTER "initial_counter", JITTER "jitter",
-        KEEP_LATEST_EXPIRY "keep_latest_expiry", KEEPALIVES_COUNT "keepalives_count",
-        KEEPALIVES_IDLE "keepalives_idle", KEEPALIVES_INTERVAL "keepalives_interval", KIND "kind", LAG "lag",
-        LATE_ACK "late_ack", LEADER "leader", LEASE_FREE_READS "lease_free_reads", LOCK_DELAY "lock_delay",
-        MAX_DELIVERIES "max_deliveries", MAX_LAG "max_lag", MIN_REPLICAS "min_replicas", MIN_TTL "min_ttl",
-        NODES "nodes", PERSISTENCE "persistence", POOL_SIZE "pool_size", POOLER "pooler", PRE_VOTE "pre_vote",
-        PREFETCH "prefetch", PROMOTE_EXTEND "promote_extend", QUORUM "quorum", READS "reads",
-        RECHECK_OWN_KEY "recheck_own_key", RELEASE "release", REMEMBER "remember",
-        RENEW_DEADLINE "renew_deadline", REPLY_BEFORE_EXPIRY "reply_before_expiry",
-        RESTORE_BUMP "restore_bump", RETRY "retry", REVISION "revision", ROUND_ROBIN "round_robin",
-        SCOPE "scope", SERVER_IDLE_TIMEOUT "server_idle_timeout", SERVER_LIFETIME "server_lifetime",
-        SESSION_HEARTBEAT "session_heartbeat", SNAPSHOT_EVERY "snapshot_every", SYNC_LIMIT "sync_limit",
-        TAKEOVER "takeover", TERM "term", TICK "tick", TIMESTAMPS "timestamps", TOKEN "token",
-        TRANSITIONS "transitions", TTL "ttl", WAIT "wait", WAIT_TIMEOUT "wait_timeout",
+        BACKGROUND_WRITES "background_writes", CHECK_EVERY "check_every", CHECKPOINT "checkpoint",
+        CHECKPOINT_EVERY "checkpoint.every", CHECKPOINT_UNIT "checkpoint.unit", CLOCK "clock",
+        CLOCK_MARGIN "clock_margin", DELETED_AFTER "deleted_after", DOWN_AFTER "down_after", DRIFT "drift",
+        ELECTION_TIMEOUT "election_timeout", FIRST_CHECK "first_check", GRACE "grace",
+        HEALTH_CHECK "health_check", IDLE_TIMEOUT "idle_timeout", KEEPALIVES_IDLE "keepalives_idle",
+        KEEPALIVES_INTERVAL "keepalives_interval", KIND "kind", LAG "lag", LEADER "leader",
+        LOCK_DELAY "lock_delay", NODES "nodes", PERSISTENCE "persistence", POOLER "pooler",
+        PROMOTE_EXTEND "promote_extend", READS "reads", RENEW_DEADLINE "renew_deadline",
+        REPLY_BEFORE_EXPIRY "reply_before_expiry", RESTORE_BUMP "restore_bump", RETRY "retry",
+        SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", TAKEOVER "takeover",
+        TICK "tick", TIMESTAMPS "timestamps", TOKEN "token", TTL "ttl", WAIT "wait",
+        WAIT_TIMEOUT "wait_timeout",
     }
     /// A key of the network.
     NetworkKey of Network {
