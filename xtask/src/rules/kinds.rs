@@ -1,4 +1,4 @@
-//! Forbids code to ask which kind of lock or store it has. It asks what the kind can do instead, so that no match can
+//! Forbids code to ask which kind of lock, store or step it has. It asks what the kind can do instead, so that no match can
 //! leave out a new kind.
 
 use std::path::Path;
@@ -8,7 +8,7 @@ use anyhow::Result;
 use super::{Violation, sources};
 
 /// Enums of kinds, each with the files and folders that may name its variants.
-const ENUMS: [(&str, &[&str]); 2] = [
+const ENUMS: [(&str, &[&str]); 3] = [
     (
         "Lock",
         &[
@@ -28,6 +28,18 @@ const ENUMS: [(&str, &[&str]); 2] = [
             "crates/stores/src/unfenced.rs",
             "crates/live/src/command/check.rs",
             "crates/explore/src/questions/playground/",
+        ],
+    ),
+    (
+        "Step",
+        &[
+            "crates/document/src/model/step/",
+            // They write programs.
+            "crates/explore/src/questions/locks/job.rs",
+            "crates/explore/src/questions/fixes/cost.rs",
+            // These have other enums of this name.
+            "crates/locks/",
+            "web/src/state/two_tabs/",
         ],
     ),
 ];

@@ -23,6 +23,10 @@ pub(super) fn find() -> Option<Installation> {
 
 pub(super) fn install() -> Result<()> {
     let rustup = Program::new("rustup").args(["target", "add", TRIPLE]);
-    rustup.deadline_secs(600).output(Output::Heartbeat).succeed().context("cannot add the WebAssembly target")?;
+    rustup
+        .deadline_secs(600)
+        .output(Output::Heartbeat)
+        .succeed()
+        .context("cannot add the WebAssembly target")?;
     Ok(())
 }

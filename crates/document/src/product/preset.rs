@@ -5,7 +5,7 @@
 use kernel::Span;
 
 use super::{PASS_TOKEN, PRESETS, Product, Role, SAMPLES, SIGNS, Setting};
-use crate::model::{Scenario, Worker};
+use crate::model::Scenario;
 
 include!(concat!(env!("OUT_DIR"), "/preset.rs"));
 
@@ -76,11 +76,6 @@ impl Preset {
 }
 
 impl Scenario {
-    /// Returns [`Worker::client`].
-    pub fn preset_of(&self, worker: &Worker) -> Option<Preset> {
-        worker.client
-    }
-
     /// Returns true if any worker has a preset.
     pub fn has_preset(&self) -> bool {
         self.worker.iter().any(|worker| worker.client.is_some())

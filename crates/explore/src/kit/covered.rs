@@ -1,6 +1,6 @@
 //! The faults and the steps that a sweep has covered.
 
-use document::model::Step;
+use document::model::{Effects, LockUse, RowChange, Step};
 use kernel::Span;
 use serde_json::{Value, json};
 
@@ -68,20 +68,28 @@ impl Action {
     ];
 }
 
+impl Action {
+    /// Returns what a step does, and the lock, store or key that it concerns.
+    pub(crate) fn of(step: &Step) -> (Self, &str) {
+        let Effects { lock, reads, writes, .. } = step.effects();
+        match (lock, writes, reads) {
+            (Some(LockUse::Acquires(lock)), ..) => (Self::Acquire, lock),
+            (Some(LockUse::Releases(lock)), ..) => (Self::Release, lock),
+            (Some(LockUse::PutsKey(key)), ..) => (Self::Put, key),
+            (Some(LockUse::ChecksLease), ..) => (Self::Check, ""),
+            (None, Some((store, RowChange::Claim)), _) => (Self::Claim, store),
+            (None, Some((store, RowChange::Item { .. })), _) => (Self::Write, store),
+            (None, Some((store, RowChange::Finish)), _) => (Self::Finish, store),
+            (None, None, Some(store)) if step.polled_store().is_some() => (Self::Take, store),
+            (None, None, Some(store)) => (Self::Read, store),
+            (None, None, None) => (Self::Work, ""),
+        }
+    }
+}
+
 impl Unreached {
     pub(crate) fn new(worker: &str, is_shutdown: bool, index: usize, step: &Step) -> Self {
-        let (action, target): (Action, &str) = match step {
-            Step::Acquire(step) => (Action::Acquire, &step.acquire),
-            Step::Release(step) => (Action::Release, &step.release),
-            Step::Claim(step) => (Action::Claim, &step.claim),
-            Step::Read(step) => (Action::Read, &step.read),
-            Step::Take(step) => (Action::Take, &step.take),
-            Step::Write(step) => (Action::Write, &step.write),
-            Step::Finish(step) => (Action::Finish, &step.finish),
-            Step::Put(step) => (Action::Put, &step.put),
-            Step::Check(_) => (Action::Check, ""),
-            Step::Work(_) | Step::Until(_) | Step::Repeat(_) | Step::Items(_) => (Action::Work, ""),
-        };
+        let (action, target) = Action::of(step);
         Self { worker: worker.to_owned(), is_shutdown, index, action, target: target.to_owned() }
     }
 

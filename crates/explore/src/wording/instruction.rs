@@ -1,5 +1,6 @@
 //! Faults as instructions that name lines of the workers' listing.
 
+use crate::kit::covered::Action;
 use document::Document;
 use document::model::{Fault, FaultKind, PausePoint, Step};
 use document::text::{exact_instant, length, rounded_length};
@@ -78,14 +79,14 @@ fn place(program: &Program, position: Position, is_held_back: bool) -> String {
 }
 
 /// Returns the name of a step that concerns the lock or a store.
-const fn noun(step: &Step) -> Option<&'static str> {
-    match step {
-        Step::Acquire(_) => Some("the acquisition"),
-        Step::Release(_) => Some("the release"),
-        Step::Claim(_) => Some("the claim"),
-        Step::Read(_) | Step::Take(_) => Some("the read"),
-        Step::Check(_) => Some("the check"),
-        Step::Write(_) | Step::Finish(_) | Step::Put(_) => Some("the write"),
-        Step::Work(_) | Step::Until(_) | Step::Repeat(_) | Step::Items(_) => None,
+fn noun(step: &Step) -> Option<&'static str> {
+    match Action::of(step).0 {
+        Action::Acquire => Some("the acquisition"),
+        Action::Release => Some("the release"),
+        Action::Claim => Some("the claim"),
+        Action::Read | Action::Take => Some("the read"),
+        Action::Check => Some("the check"),
+        Action::Write | Action::Finish | Action::Put => Some("the write"),
+        Action::Work => None,
     }
 }

@@ -1,6 +1,6 @@
 //! The remark on the scenario as written, in words.
 
-use document::model::{Fault, Scenario, Step, Worker};
+use document::model::{Fault, Scenario, Worker};
 use kernel::Span;
 use scenario::Judged;
 
@@ -48,7 +48,7 @@ fn left_out(harmless: &Harmless, scenario: &Scenario, run: &Judged) -> Option<St
     }
     let is_job = |worker: &Worker| {
         let steps = worker.program.as_deref().unwrap_or_default();
-        worker.every.is_none() && steps.iter().any(|step| matches!(step, Step::Release(_)))
+        worker.every.is_none() && steps.iter().any(|step| step.released_lock().is_some())
     };
     if run.programs_finished == 0 && scenario.worker.len() > 1 && scenario.worker.iter().all(is_job) {
         out.push(

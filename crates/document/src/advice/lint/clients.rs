@@ -158,7 +158,7 @@ impl Linter<'_> {
             match step.effects().lock {
                 Some(LockUse::Acquires(lock)) => locks.acquire(lock),
                 Some(LockUse::Releases(lock)) => locks.release(lock),
-                Some(LockUse::ChecksLease | LockUse::PutsKey) | None => {}
+                Some(LockUse::ChecksLease | LockUse::PutsKey(_)) | None => {}
             }
             let protected_by = |store: &str| {
                 let store = self.scenario.store.iter().find(|known| known.name == store)?;

@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use super::Step;
+use super::{Items, Repeat, Step};
 
 /// What a step does. A loop does not have the effects of its steps.
 #[derive(Clone, Copy, Debug)]
@@ -26,7 +26,7 @@ pub enum LockUse<'a> {
     /// It compares the clock with the stop times of the held locks.
     ChecksLease,
     /// It writes a key that is no lock.
-    PutsKey,
+    PutsKey(&'a str),
 }
 
 /// Change of a store's row.
@@ -57,7 +57,25 @@ pub enum Passes {
     Items(u32),
 }
 
+impl Passes {
+    /// Returns passes of the same kind, with another number.
+    pub fn map(self, change: impl FnOnce(u32) -> u32) -> Self {
+        match self {
+            Self::Times(times) => Self::Times(change(times)),
+            Self::Items(items) => Self::Items(change(items)),
+        }
+    }
+}
+
 impl Step {
+    /// Creates a loop.
+    pub const fn repeated(passes: Passes, steps: Vec<Self>) -> Self {
+        match passes {
+            Passes::Times(repeat) => Self::Repeat(Repeat { repeat, steps }),
+            Passes::Items(items) => Self::Items(Items { items, steps }),
+        }
+    }
+
     /// Returns the lock that the step acquires.
     pub fn acquired_lock(&self) -> Option<&str> {
         let Some(LockUse::Acquires(lock)) = self.effects().lock else { return None };

@@ -20,7 +20,13 @@ impl StepKind for Put {
     const NAMES: Option<Named> = None;
 
     fn effects(&self) -> Effects<'_> {
-        Effects { lock: Some(LockUse::PutsKey), reads: None, writes: None, waits: None, repeats: None }
+        Effects {
+            lock: Some(LockUse::PutsKey(&self.put)),
+            reads: None,
+            writes: None,
+            waits: None,
+            repeats: None,
+        }
     }
     fn entries(&self) -> Vec<Entry<'_>> {
         vec![Entry { key: "put", label: "key", value: EntryValue::Text(&self.put) }]

@@ -1,7 +1,7 @@
 //! Simulates remedies on a run that went wrong.
 
 use document::lint::{Level, Rule};
-use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store};
+use document::model::{Fault, Scenario, Step as ProgramStep, Store};
 use document::remedies::{Aim, Remedy, RemedyKind, Role};
 use document::{Document, limits};
 use kernel::Span;
@@ -359,10 +359,9 @@ fn is_endless(fault: &Fault) -> bool {
 
 fn with_longer_loops(mut scenario: Scenario) -> Scenario {
     for step in scenario.worker.iter_mut().flat_map(|worker| worker.program.iter_mut().flatten()) {
-        if let ProgramStep::Repeat(Repeat { repeat: times, .. })
-        | ProgramStep::Items(Items { items: times, .. }) = step
-        {
-            *times = (*times * Trial::LONGER as u32).min(limits::REPEAT_MAX);
+        if let Some((passes, steps)) = step.effects().repeats {
+            let longer = passes.map(|times| (times * Trial::LONGER as u32).min(limits::REPEAT_MAX));
+            *step = ProgramStep::repeated(longer, steps.to_vec());
         }
     }
     scenario

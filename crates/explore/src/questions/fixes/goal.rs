@@ -1,6 +1,6 @@
 //! Chooses the runs to repair, and compares them with and without a remedy.
 
-use document::model::{Client, Fault, Scenario, Step as ProgramStep, visit};
+use document::model::{Client, Fault, Scenario, visit};
 use document::remedies::RemedyKind;
 use document::{Document, ValueChange};
 use kernel::Span;
@@ -49,7 +49,7 @@ impl Subject {
         for steps in
             self.scenario.worker.iter().flat_map(|worker| [&worker.program, &worker.shutdown]).flatten()
         {
-            visit(steps, &mut |step| releases |= matches!(step, ProgramStep::Release(_)));
+            visit(steps, &mut |step| releases |= step.released_lock().is_some());
         }
         releases
     }

@@ -1,8 +1,8 @@
 //! The user's program, with the changes that it needs to run on two workers and with every lock.
 
 use document::model::{
-    Acquire, Claim, Effects, EntryValue, Items, LockUse, Passes, Read, Release, Repeat, Step, StepWait, Work,
-    Write, any_step, longest_hold, time_in, visit,
+    Acquire, Claim, Effects, EntryValue, Items, LockUse, Passes, Read, Release, Step, StepWait, Work, Write,
+    any_step, longest_hold, time_in, visit,
 };
 use document::{Dur, Value};
 use kernel::Span;
@@ -111,15 +111,12 @@ impl Job {
                         }
                     }
                     if !steps.is_empty() {
-                        kept.push(match count {
-                            Passes::Items(_) => Step::Items(Items { items: fewer, steps }),
-                            Passes::Times(_) => Step::Repeat(Repeat { repeat: fewer, steps }),
-                        });
+                        kept.push(Step::repeated(count.map(|_| fewer), steps));
                     }
                 }
                 // Only a sweeper frees the row of a dead worker, and only etcd has plain keys.
                 Effects { waits: Some(StepWait::FreeRow(_)), .. }
-                | Effects { lock: Some(LockUse::PutsKey), .. } => {
+                | Effects { lock: Some(LockUse::PutsKey(_)), .. } => {
                     self.note(Adjustment::WithoutSteps(step.key()));
                 }
                 Effects { waits: Some(StepWait::Work(length)), .. } => {

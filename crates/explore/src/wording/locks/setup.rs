@@ -105,8 +105,7 @@ impl LockRow {
     }
 
     fn own_text(&self) -> String {
-        let client =
-            self.preset.preset_of(&self.preset.worker[0]).map(|client| format!(" with {}", client.name()));
+        let client = self.preset.worker[0].client.map(|client| format!(" with {}", client.name()));
         format!(
             "{}{}, in the scenario as it is{}. The faults also have other lengths, and hit its other processes.",
             self.preset.lock.kind().name,
