@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use kernel::Span;
 
-use super::{Behavior, NO_HOLDER, Reply, Request};
+use super::{Behavior, Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
-use crate::{Key, Wait, claim};
+use crate::{Key, Wait};
 
 /// Retry delay after a rejected acquire of a free key, which may be under a lock-delay
 /// (`DefaultLockRetryTime`).
@@ -28,10 +28,6 @@ pub struct Protocol {
 
 fn request(request: Request) -> crate::Request {
     crate::Request::Consul(Rc::new(request))
-}
-
-fn delete_if_free(lock: &Key) -> crate::Request {
-    claim::Request::Delete { lock: lock.clone(), holder: NO_HOLDER }.into()
 }
 
 impl Protocol {
@@ -71,16 +67,6 @@ impl Protocol {
         }
     }
 
-    /// Handles the answer to a comparison of the key's session, or to a deletion of the key.
-    fn on_key_reply(&mut self, purpose: Purpose, reply: &claim::Reply) -> Step {
-        match (purpose, reply) {
-            (Purpose::Monitor, claim::Reply::IsHeld(true)) => Step::NotExpired,
-            (Purpose::Monitor, claim::Reply::IsHeld(false)) => Step::LeaseGone,
-            (Purpose::Release, _) => self.close_session(),
-            _ => Step::Nothing,
-        }
-    }
-
     /// Waits after a rejected acquire: another session holds the key, or the lock-delay has not
     /// passed.
     fn on_not_acquired(&self, is_held: bool, cx: Context<'_>) -> Step {
@@ -110,13 +96,7 @@ impl crate::client::ClientProtocol for Protocol {
     }
 
     fn on_reply(&mut self, purpose: Purpose, msg: &crate::Msg, cx: Context<'_>) -> Step {
-        let reply = match msg {
-            crate::Msg::Reply { reply: crate::Reply::Consul(reply), .. } => reply,
-            crate::Msg::Reply { reply: crate::Reply::Claim(reply), .. } => {
-                return self.on_key_reply(purpose, reply);
-            }
-            _ => return Step::Nothing,
-        };
+        let crate::Msg::Reply { reply: crate::Reply::Consul(reply), .. } = msg else { return Step::Nothing };
         match (purpose, **reply) {
             (Purpose::Try(AcquirePhase::Open), Reply::Session { session, ttl }) => {
                 self.session = Some(session);
@@ -146,8 +126,14 @@ impl crate::client::ClientProtocol for Protocol {
             (Purpose::Release, Reply::Released(_)) if cx.deletes_free_key => {
                 Step::Release(request(Request::Get { key: cx.lock.clone() }))
             }
-            (Purpose::Release, Reply::Got(None)) => Step::Release(delete_if_free(cx.lock)),
-            (Purpose::Release, Reply::Released(_) | Reply::Got(Some(_))) => self.close_session(),
+            (Purpose::Release, Reply::Got(None)) => {
+                Step::Release(request(Request::Delete { key: cx.lock.clone() }))
+            }
+            (Purpose::Release, Reply::Released(_) | Reply::Got(Some(_)) | Reply::Deleted(_)) => {
+                self.close_session()
+            }
+            (Purpose::Monitor, Reply::IsHeld(true)) => Step::NotExpired,
+            (Purpose::Monitor, Reply::IsHeld(false)) => Step::LeaseGone,
             (Purpose::Release, Reply::Destroyed | Reply::NoSession) => Step::Released,
             (
                 _,
@@ -158,7 +144,9 @@ impl crate::client::ClientProtocol for Protocol {
                 | Reply::Acquired { .. }
                 | Reply::NotAcquired
                 | Reply::Released(_)
-                | Reply::Got(_),
+                | Reply::Got(_)
+                | Reply::IsHeld(_)
+                | Reply::Deleted(_),
             ) => Step::Nothing,
         }
     }
@@ -173,11 +161,11 @@ impl crate::client::ClientProtocol for Protocol {
 
     /// Stands for the blocking query of `monitorLock`.
     fn monitor(&self, cx: Context<'_>) -> Option<crate::Request> {
-        Some(claim::Request::Compare { lock: cx.lock.clone(), nonce: self.session? }.into())
+        Some(request(Request::Compare { key: cx.lock.clone(), session: self.session? }))
     }
 
     fn delete_if_free(&self, lock: &Key) -> Option<crate::Request> {
-        Some(delete_if_free(lock))
+        Some(request(Request::Delete { key: lock.clone() }))
     }
 
     /// Releases a held key first, so that no lock-delay applies, and then destroys the session.

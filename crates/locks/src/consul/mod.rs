@@ -10,9 +10,6 @@
 //! its client's host no longer answers the probes of the gossip protocol. Here the leader probes the
 //! host, and the other servers relay.
 //!
-//! Two requests are those of [`claim`](crate::claim), because [`Request`] cannot grow: `Compare` asks whether
-//! a session holds a key, and `Delete` deletes a free key.
-//!
 //! Not modelled: other health checks, and default-consistency reads from a deposed leader that has
 //! not yet noticed.
 //!
@@ -28,7 +25,7 @@ pub use kind::{Behavior, ConsulToken, Settings};
 pub use replica::{Consul, Entry, Session};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
-use kernel::{Keepalive, ProcessId, Span};
+use kernel::{Keepalive, Span};
 
 use crate::{GrantId, Key, Token};
 
@@ -38,9 +35,6 @@ pub const HOST_CONNECTIONS: std::ops::Range<u64> = 1 << 62..1 << 63;
 /// Failure detection of memberlist in a LAN of up to ten agents. An agent is probed about once a second
 /// (`ProbeInterval`). One interval after a missed probe it is suspect, and after four more (`SuspicionMult`) failed.
 const GOSSIP: Keepalive = Keepalive { idle: Span::from_secs(1), interval: Span::from_secs(1), count: 1 + 4 };
-
-/// Holder in a request that deletes a key only if it is free.
-const NO_HOLDER: Option<ProcessId> = Some(ProcessId::NONE);
 
 #[derive(Clone, Debug, PartialEq, kernel::TraceText)]
 pub enum Request {
@@ -72,6 +66,10 @@ pub enum Request {
     Get { key: Key },
     /// A blocking query: answered when the key changes.
     Watch { key: Key },
+    /// Asks whether a session still holds the key.
+    Compare { key: Key, session: u64 },
+    /// Deletes the key with its LockIndex, unless a session holds it. Goes through the log.
+    Delete { key: Key },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]
@@ -97,6 +95,10 @@ pub enum Reply {
     Released(bool),
     /// Token of the current holder; `None` if the key is free.
     Got(Option<Token>),
+    /// Whether the session holds the key.
+    IsHeld(bool),
+    /// The key was deleted; false if it is held or does not exist.
+    Deleted(bool),
 }
 
 impl HolderRequest for Request {
@@ -107,10 +109,11 @@ impl HolderRequest for Request {
         match self {
             Self::CreateSession { .. } | Self::Acquire { .. } => RequestPurpose::Claim,
             Self::Renew { .. } => RequestPurpose::Renewal,
-            Self::Release { .. } | Self::DestroySession { .. } | Self::FailCheck { .. } => {
-                RequestPurpose::Release
-            }
-            Self::Get { .. } | Self::Watch { .. } => RequestPurpose::Query,
+            Self::Release { .. }
+            | Self::DestroySession { .. }
+            | Self::FailCheck { .. }
+            | Self::Delete { .. } => RequestPurpose::Release,
+            Self::Get { .. } | Self::Watch { .. } | Self::Compare { .. } => RequestPurpose::Query,
         }
     }
     fn opens_session(&self) -> bool {
@@ -145,6 +148,8 @@ impl HolderReply for Reply {
         match *self {
             Self::Released(false) => Some("not-released"),
             Self::Got(_) => Some("result"),
+            Self::IsHeld(is_held) => Some(HolderState::name(is_held)),
+            Self::Deleted(false) => Some("not-deleted"),
             _ => None,
         }
     }

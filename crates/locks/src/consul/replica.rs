@@ -2,11 +2,11 @@
 
 use kernel::{Map, Mono, Now, ProcessId, Span};
 
-use super::{Behavior, ConsulToken, GOSSIP, HOST_CONNECTIONS, NO_HOLDER, Reply, Request};
+use super::{Behavior, ConsulToken, GOSSIP, HOST_CONNECTIONS, Reply, Request};
 use crate::kinds::{Describe, StateView};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
-use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token, claim};
+use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
 /// Interval at which the leader retries to destroy an expired session.
 const DESTROY_RETRY: Span = Span::from_secs(10);
@@ -165,8 +165,8 @@ impl Consul {
     }
 
     /// Deletes a key with its LockIndex, unless a session holds it. A lock-delay continues.
-    fn delete_if_free(&mut self, key: &Key) -> claim::Reply {
-        claim::Reply::Released(self.holder(key).is_none() && self.keys.remove(key).is_some())
+    fn delete_if_free(&mut self, key: &Key) -> Reply {
+        Reply::Deleted(self.holder(key).is_none() && self.keys.remove(key).is_some())
     }
 
     fn is_delayed(&mut self, key: &Key, now: Now) -> bool {
@@ -181,29 +181,18 @@ fn freed(key: &Key, entry: &Entry, how: Freed, index: u64) -> Note {
 
 impl Replica for Consul {
     fn route(&self, request: &crate::Request) -> Route {
-        if let crate::Request::Claim(request) = request {
-            return match **request {
-                claim::Request::Delete { holder: NO_HOLDER, .. } => Route::Log,
-                claim::Request::Compare { .. } => Route::Leader,
-                _ => Route::Local,
-            };
-        }
         let crate::Request::Consul(request) = request else { return Route::Local };
         match **request {
             Request::CreateSession { .. }
             | Request::DestroySession { .. }
             | Request::FailCheck { .. }
-            | Request::Release { .. } => Route::Log,
+            | Request::Release { .. }
+            | Request::Delete { .. } => Route::Log,
             _ => Route::Leader,
         }
     }
 
     fn apply(&mut self, entry: replicated::Entry<'_>, now: Now, out: &mut ServiceOutput) {
-        if let crate::Request::Claim(request) = entry.request
-            && let claim::Request::Delete { lock, .. } = &**request
-        {
-            return out.reply(entry.caller, self.delete_if_free(lock));
-        }
         let crate::Request::Consul(request) = entry.request else { return };
         let index = entry.id.index;
         let reply = match **request {
@@ -222,7 +211,8 @@ impl Replica for Consul {
             Request::FailCheck { session } => self.destroy(index, session, Freed::HostFailed, now, out),
             Request::Acquire { ref key, session } => self.acquire(index, key, session, now, out),
             Request::Release { ref key, session } => self.release(index, key, session, out),
-            Request::Renew { .. } | Request::Get { .. } | Request::Watch { .. } => {
+            Request::Delete { ref key } => self.delete_if_free(key),
+            Request::Renew { .. } | Request::Get { .. } | Request::Watch { .. } | Request::Compare { .. } => {
                 unreachable!("request never goes through the log")
             }
         };
@@ -237,17 +227,15 @@ impl Replica for Consul {
         now: Now,
         out: &mut ServiceOutput,
     ) -> bool {
-        if let crate::Request::Claim(request) = request
-            && let claim::Request::Compare { lock, nonce: session } = &**request
-        {
-            let is_held = self.keys.get(lock).is_some_and(|entry| entry.session == Some(*session));
-            out.reply(caller, claim::Reply::IsHeld(is_held));
-        }
         let crate::Request::Consul(request) = request else { return true };
         match **request {
             // The leader checks the lock-delay before it writes to the log.
             Request::Acquire { ref key, .. } if self.is_delayed(key, now) => {
                 out.reply(caller, Reply::NotAcquired);
+            }
+            Request::Compare { ref key, session } => {
+                let is_held = self.keys.get(key).is_some_and(|entry| entry.session == Some(session));
+                out.reply(caller, Reply::IsHeld(is_held));
             }
             Request::Renew { session } => match self.sessions.get(&session) {
                 Some(&Session { ttl, .. }) => {
