@@ -146,7 +146,6 @@ fn deciding(
         IncidentRole::LossNoticed => {
             (MarkKind::CheckFailed, &["notices the loss, stops", "notices, stops", "stops"])
         }
-        _ => return,
     };
     let (top, height) = builder.sizes.belief;
     let centre = Point { x, y: lane.body.y + top - HALF_LINE };

@@ -208,7 +208,7 @@ impl World {
         match action {
             Action::Edit => _ = session.set_or_reset(&document::Path::parse("keywords"), &keywords),
             Action::Gesture => {
-                session.move_by_key(Move::set(vec![("keywords".to_owned(), keywords)]));
+                session.move_by_key(Move::set(vec![(document::Path::parse("keywords"), keywords)]));
                 session.let_go();
             }
             Action::Type => _ = session.edit_text(&format!("{text}# {mark}\n"), self.rng.below(2) == 0),
@@ -237,7 +237,7 @@ impl World {
                 self.kept.insert(number);
                 self.current.insert(number);
             }
-            Action::OpenFile => _ = session.open_new(file),
+            Action::OpenFile => _ = session.open_new(&file),
             Action::OpenInvalidFile => _ = session.open_new(&format!("{}{file}", self.pick(&TYPOS)?)),
             Action::OpenStory => {
                 session.choose(&Choice { story: self.pick(&STORIES)?.to_owned(), variant: None })
