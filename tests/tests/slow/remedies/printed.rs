@@ -444,7 +444,8 @@ fn presets_have_the_behavior_of_their_sources() {
         assert_eq!(worker(name, kind).release_on_terminate, Some(false), "{name}");
     }
     let lock = |name, kind| preset(name, &[("lock.kind", kind)]).scenario().unwrap().lock;
-    use document::model::{Lock, Timestamps};
+    use document::model::Lock;
+    use locks::postgres_row::Timestamps;
     assert!(
         matches!(lock("laravel", "postgres-row"), Lock::PostgresRow(row) if row.timestamps == Timestamps::Client)
     );

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use actors::types::{Msg, Note, SimTypes};
-use document::model::{
-    AdvisoryScope, ClaimMethod, Equal, EventKind, Lock, Pooler, Scenario, Store, StoreKind,
-};
+use document::model::{EventKind, Lock, Scenario, Store, StoreKind};
 use kernel::{Phase, ProcessId, Record, RecordId, RecordKind, SimTime};
+use locks::postgres_advisory::{AdvisoryScope, Pooler};
 use scenario::Run;
 use scenario::facts::{Ending, Write, WriteKind};
 
