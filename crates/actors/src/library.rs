@@ -32,10 +32,8 @@ pub enum SecondAcquire {
     Counts,
     /// It fails, and the worker stops.
     Fails,
-    /// It competes with the other workers for the next grant. Nothing renews or releases the first one.
-    Competes,
-    /// It waits for as long as the client keeps the first grant.
-    Blocks,
+    /// It waits for the end of the worker's own grant.
+    Waits,
 }
 
 impl LibraryBehavior {

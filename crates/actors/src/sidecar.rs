@@ -96,13 +96,13 @@ pub struct SidecarConfig {
     pub worker: ProcessId,
     /// Lock clients, one for each lock of the worker.
     pub clients: Vec<Rc<locks::ClientConfig>>,
+    pub library: LibraryBehavior,
 }
 
 /// Acquires and renews the locks of a worker.
 #[derive(Clone, Debug)]
 pub struct Sidecar {
     config: Rc<SidecarConfig>,
-    library: LibraryBehavior,
     clients: Vec<locks::Client>,
     /// Last request number and last reported status of each lock.
     reported: Vec<(Option<u32>, LockStatus)>,
@@ -111,26 +111,20 @@ pub struct Sidecar {
 
 impl Sidecar {
     pub fn new(config: Rc<SidecarConfig>) -> Self {
-        Self::with_library(config, LibraryBehavior::default())
-    }
-
-    /// Creates a sidecar that uses a particular client library.
-    pub fn with_library(config: Rc<SidecarConfig>, library: LibraryBehavior) -> Self {
         let clients: Vec<locks::Client> =
-            config.clients.iter().map(|client| library.client(client, 0)).collect();
+            config.clients.iter().map(|client| config.library.client(client, 0)).collect();
         Self {
             reported: vec![(None, LockStatus::default()); clients.len()],
             clients,
             config,
-            library,
             start: StartReason::First,
         }
     }
 
     pub(crate) fn start(&self, start: StartReason, mut rng: Rng) -> Self {
-        let mut fresh = Self { start, ..Self::with_library(self.config.clone(), self.library) };
+        let mut fresh = Self { start, ..Self::new(self.config.clone()) };
         for (index, config) in self.config.clients.iter().enumerate() {
-            fresh.clients[index] = self.library.client(config, first_request(index as u8, &mut rng));
+            fresh.clients[index] = self.config.library.client(config, first_request(index as u8, &mut rng));
         }
         fresh
     }

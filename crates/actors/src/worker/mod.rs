@@ -88,12 +88,16 @@ pub struct WorkerConfig {
     pub release_on_terminate: bool,
     /// Lock clients, one for each lock that the program acquires.
     pub clients: Vec<Rc<locks::ClientConfig>>,
+    pub library: LibraryBehavior,
     /// Sidecar that runs the lock clients; `None` if they run in the worker's process.
     pub sidecar: Option<ProcessId>,
     /// Stores, each with the index of the client whose lock protects the store.
     pub protected_by: Vec<(ProcessId, usize)>,
     /// All stores, with their kinds. The kind determines the client library.
     pub stores: Vec<(ProcessId, stores::Kind)>,
+    /// Stores in the lock's own database, each with the time between the statement that checks the grant and the one that
+    /// writes. With zero, they are one transaction.
+    pub database_stores: Vec<(ProcessId, Span)>,
     /// Journals, each with its nodes.
     pub journals: Vec<(ProcessId, Rc<[ProcessId]>)>,
     pub program: Rc<[Op]>,
@@ -216,9 +220,6 @@ struct Grant {
 #[derive(Clone, Debug)]
 pub struct Worker {
     config: Rc<WorkerConfig>,
-    library: LibraryBehavior,
-    /// Stores in the lock's own database, each with the time between a check and its write.
-    database_stores: Rc<[(ProcessId, Span)]>,
     task: Task,
     clients: Vec<LockHandle>,
     /// Last grant of each lock. The worker still relies on the grant after its client has lost the
@@ -259,14 +260,9 @@ fn actions(ops: &[Op]) -> usize {
 
 impl Worker {
     pub fn new(config: Rc<WorkerConfig>) -> Self {
-        Self::with_library(config, LibraryBehavior::default())
-    }
-
-    /// Creates a worker that uses a particular client library.
-    pub fn with_library(config: Rc<WorkerConfig>, library: LibraryBehavior) -> Self {
         let clients = config.clients.iter().map(|client| match config.sidecar {
             Some(sidecar) => LockHandle::ViaSidecar(ViaSidecar::new(sidecar, client.lock.clone())),
-            None => LockHandle::Own(library.client(client, 0)),
+            None => LockHandle::Own(config.library.client(client, 0)),
         });
         Self {
             clients: clients.collect(),
@@ -288,28 +284,19 @@ impl Worker {
             next_id: 0,
             connection: 0,
             config,
-            library,
-            database_stores: Rc::default(),
+
             task: Task::None,
         }
     }
 
-    /// Returns the same worker for a database that holds both the lock and these stores. Each has the time between the
-    /// statement that checks the grant and the one that writes; with zero, they are one transaction.
-    #[must_use]
-    pub fn with_database_stores(self, database_stores: Rc<[(ProcessId, Span)]>) -> Self {
-        Self { database_stores, ..self }
-    }
-
     pub(crate) fn start(&self, mut rng: Rng) -> Self {
-        let mut fresh = Self::with_library(self.config.clone(), self.library);
-        fresh.database_stores = self.database_stores.clone();
+        let mut fresh = Self::new(self.config.clone());
         fresh.next_id = rng.below(1 << 30) as u32;
         fresh.connection = fresh.next_id;
         fresh.journals = journals(&self.config, fresh.next_id);
         for (index, config) in self.config.clients.iter().enumerate() {
             if let LockHandle::Own(client) = &mut fresh.clients[index] {
-                *client = self.library.client(config, first_request(index as u8, &mut rng));
+                *client = self.config.library.client(config, first_request(index as u8, &mut rng));
             }
         }
         fresh

@@ -16,7 +16,7 @@ impl Worker {
     /// Asks for a held lock. Returns true if the program goes on.
     pub(super) fn acquire_again(&mut self, index: usize, now: Now, out: &mut impl Outbox<SimTypes>) -> bool {
         let lock = self.clients[index].lock().clone();
-        match self.library.second_acquire {
+        match self.config.library.second_acquire {
             result @ (SecondAcquire::Returns | SecondAcquire::Counts) => {
                 if let Some(grant) = &mut self.grants[index] {
                     grant.count = grant.count.saturating_add(u32::from(result == SecondAcquire::Counts));
@@ -28,12 +28,13 @@ impl Worker {
                 self.stop(StopReason::AlreadyHeld, now, out);
                 false
             }
-            SecondAcquire::Competes => {
+            // Nothing renews or releases the first grant, so the worker competes with the others for the next one.
+            SecondAcquire::Waits if !self.config.clients[index].policy.renews => {
                 out.note(WorkerNote::AwaitsOwnLock { lock });
                 self.clients[index].abandon(index as u8, out);
                 self.acquire(index, now, out)
             }
-            SecondAcquire::Blocks => {
+            SecondAcquire::Waits => {
                 out.note(WorkerNote::AwaitsOwnLock { lock });
                 self.waiting = Waiting::OwnLock;
                 false

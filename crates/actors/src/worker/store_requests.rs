@@ -27,7 +27,7 @@ impl Worker {
 
     /// Returns the time between a check and its write, if the store is in the lock's own database.
     fn database_gap(&self, store: ProcessId) -> Option<Span> {
-        self.database_stores.iter().find(|(of, _)| *of == store).map(|(_, gap)| *gap)
+        self.config.database_stores.iter().find(|(of, _)| *of == store).map(|(_, gap)| *gap)
     }
 
     /// Returns true if the store only checks the grant of this write, and the worker has to send it again.

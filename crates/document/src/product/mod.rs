@@ -28,6 +28,7 @@ mod preset;
 mod settings;
 mod syntax;
 
+pub use actors::SecondAcquire;
 use kernel::Span;
 
 use self::defaults::{Defaults, OfLease, Target};
@@ -88,19 +89,6 @@ pub enum Question {
     ReleasesOnSigterm,
     /// Gives the work a fencing token.
     PassesToken,
-}
-
-/// Result of an `acquire` step for a lock that the worker holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SecondAcquire {
-    /// It succeeds, and needs a release of its own.
-    Counts,
-    /// It succeeds, and one release frees the lock.
-    Returns,
-    /// It waits for the end of the worker's own grant.
-    Waits,
-    /// It fails, and the worker stops.
-    Fails,
 }
 
 /// A behavior of a library for which documents have no key.
@@ -231,8 +219,7 @@ impl Client<'_> {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }
         };
-        let product = self.worker.client.map_or(Product::of_lock(&self.lock), Preset::product);
-        applies && product.fixed_behavior.contains(&behavior)
+        applies && self.product().fixed_behavior.contains(&behavior)
     }
 
     /// Returns what happens if the worker acquires a lock that it holds.

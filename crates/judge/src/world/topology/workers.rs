@@ -8,11 +8,11 @@ use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy};
 use super::service::Service;
 use super::{Group, Member, Topology, named, stores};
 use actors::{
-    Actor, FailureAction, LibraryBehavior, Restart, Schedule, SecondAcquire, Sidecar, SidecarConfig, Sweeper,
-    SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
+    Actor, FailureAction, LibraryBehavior, Restart, Schedule, Sidecar, SidecarConfig, Sweeper, SweeperConfig,
+    TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
 };
 use document::model::{self, Client, Compiler, Scenario};
-use document::product::{self, FixedBehavior};
+use document::product::FixedBehavior;
 
 fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
     let client = Client::of(scenario, worker);
@@ -55,23 +55,18 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
 }
 
 fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
-    let (client, mut library) = (Client::of(scenario, worker), LibraryBehavior::default());
-    library.never_renews_expired_lease = client.has(FixedBehavior::NeverRenewsExpiredLease);
-    library.never_retries_expired_lease = client.has(FixedBehavior::NeverRetriesExpiredLease);
-    library.finishes_task_after_sigterm = client.has(FixedBehavior::FinishesTaskAfterSigterm);
-    library.never_renews_lease_expired_by_wall_clock =
-        client.has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock);
-    library.stays_with_silent_server = client.has(FixedBehavior::StaysWithSilentServer);
-    library.deletes_free_key = client.has(FixedBehavior::DeletesFreeKey);
-    library.skips_after_failure = worker.every.is_some() && client.wait == model::Wait::Skip;
-    library.second_acquire = match client.second_acquire() {
-        product::SecondAcquire::Counts => SecondAcquire::Counts,
-        product::SecondAcquire::Returns => SecondAcquire::Returns,
-        product::SecondAcquire::Fails => SecondAcquire::Fails,
-        product::SecondAcquire::Waits if client.renews => SecondAcquire::Blocks,
-        product::SecondAcquire::Waits => SecondAcquire::Competes,
-    };
-    library
+    let client = Client::of(scenario, worker);
+    LibraryBehavior {
+        never_renews_expired_lease: client.has(FixedBehavior::NeverRenewsExpiredLease),
+        never_retries_expired_lease: client.has(FixedBehavior::NeverRetriesExpiredLease),
+        finishes_task_after_sigterm: client.has(FixedBehavior::FinishesTaskAfterSigterm),
+        never_renews_lease_expired_by_wall_clock: client
+            .has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock),
+        stays_with_silent_server: client.has(FixedBehavior::StaysWithSilentServer),
+        deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
+        skips_after_failure: worker.every.is_some() && client.wait == model::Wait::Skip,
+        second_acquire: client.second_acquire(),
+    }
 }
 
 fn restart(worker: &model::Worker) -> Restart {
@@ -153,16 +148,17 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         on_lock_loss: on_failure(worker.on_lock_loss),
         release_on_terminate: worker.release_on_terminate.unwrap_or(true),
         clients,
+        library: library(scenario, worker),
         sidecar,
         protected_by,
         stores: topology.stores.clone(),
+        database_stores: stores::in_database(scenario, topology),
         journals: topology.journals.clone(),
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
     };
-    let machine = Worker::with_library(Rc::new(config), library(scenario, worker));
-    Actor::Worker(machine.with_database_stores(stores::in_database(scenario, topology).into()))
+    Actor::Worker(Worker::new(Rc::new(config)))
 }
 
 /// Returns the number of a worker's address: the position of the first worker with this address.
@@ -213,10 +209,8 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
     let worker = named(&scenario.worker, |worker| &worker.name, topology.name(process));
     let locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let clients = clients(scenario, topology, worker, me, &locks);
-    Actor::Sidecar(Sidecar::with_library(
-        Rc::new(SidecarConfig { worker: process, clients }),
-        library(scenario, worker),
-    ))
+    let config = SidecarConfig { worker: process, clients, library: library(scenario, worker) };
+    Actor::Sidecar(Sidecar::new(Rc::new(config)))
 }
 
 /// Returns a query for the holder of a lock, for processes that do not want the lock.
