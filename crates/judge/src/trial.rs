@@ -210,7 +210,7 @@ impl Trial {
     /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later. If a
     /// fault or a request for a lock is still to come, the time of the programs is added.
     pub fn settle(mut self) -> Judged {
-        self.run_until_settled()
+        self.settle_or_end(None).0
     }
 
     /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
@@ -248,10 +248,6 @@ impl Trial {
         Some(Rerun { scenario, topology, facts: self.facts(), end: self.now() })
     }
 
-    pub(super) fn run_until_settled(&mut self) -> Judged {
-        self.settle_or_end(None).0
-    }
-
     /// Advances to `until`. If all workers are over after `early_from`, in microseconds, returns the result there if it is
     /// final. That is tried only once.
     fn advance_or_end(&mut self, until: SimTime, early_from: &mut Option<i64>) -> Option<(Judged, Facts)> {
@@ -281,7 +277,7 @@ impl Trial {
         })
     }
 
-    fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
+    pub(super) fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
         let repeats_from = early_from.and_then(|faults_end| self.repeats_from(faults_end));
         if let Some(early) = self.advance_or_end(self.horizon, &mut early_from) {
             return early;

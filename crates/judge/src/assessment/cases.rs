@@ -4,13 +4,12 @@ use document::model::any_step;
 use kernel::{ProcessId, SimTime};
 
 use super::Assessor;
-use crate::facts::{Ending, Incident, IncidentKind, Lease, Write, WriteKind};
+use crate::facts::{Incident, IncidentKind, Lease, Write, WriteKind};
 
 impl<'a> Assessor<'a> {
     /// Returns the first grant that the service lost after its holder had learned of it.
     pub fn forgotten_grant(&self) -> Option<&Lease> {
-        let mut leases = self.activity.facts.leases.iter();
-        leases.find(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))) && !lease.beliefs.is_empty())
+        self.activity.facts.forgotten_grants().next()
     }
 
     pub fn newest_lease_at(&self, write: &Write) -> Option<&Lease> {

@@ -19,8 +19,7 @@ impl<'a> Assessor<'a> {
 
     /// Returns the writes that a store has accepted without the lock.
     pub fn unlocked_writes(&self) -> impl Iterator<Item = &'a Write> + use<'a> {
-        let writes = self.activity.facts.writes.iter();
-        writes.filter(|write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue)
+        self.activity.facts.unlocked_writes()
     }
 
     /// Returns the first of them that counts as damage.

@@ -261,13 +261,8 @@ impl Assessor<'_> {
     /// as these steps have.
     pub(super) fn has_undecided_steps(&self, process: ProcessId, lists: &[&Option<Vec<Step>>]) -> bool {
         let facts = self.activity.facts;
-        let begun = facts.incidents.iter().rfind(|start| {
-            start.process == process
-                && matches!(
-                    start.what,
-                    IncidentKind::Restarts { .. } | IncidentKind::Restarted | IncidentKind::Starts { .. }
-                )
-        });
+        let begun =
+            facts.incidents.iter().rfind(|start| start.process == process && start.what.begins_pass());
         let decided = facts.writes.iter().filter(|write| {
             write.worker == process
                 && write.part.is_none_or(|part| part.is_last)

@@ -1,6 +1,6 @@
 //! Finds a store that gets none of its work.
 
-use document::lint::requires_tokens;
+use document::model::requires_tokens;
 use kernel::ProcessId;
 
 use super::Assessor;

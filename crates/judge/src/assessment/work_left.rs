@@ -5,7 +5,7 @@ use kernel::ProcessId;
 
 use super::Assessor;
 use crate::facts::RowState;
-use crate::verdict::{Activity, unfinished_jobs, waits_forever};
+use crate::verdict::{unfinished_jobs, waits_forever};
 use crate::world::topology::Job;
 
 /// Work at a store that a worker would go on with in a longer run.
@@ -45,15 +45,13 @@ impl Assessor<'_> {
 
     fn rest_of(&self, job: &Job) -> Option<WorkLeft> {
         let worker = self.worker(job.worker)?;
-        let Activity { facts, topology, absences, .. } = &self.activity;
-        let row = facts.rows.iter().rfind(|row| row.store == job.store);
+        let row = self.activity.facts.rows.iter().rfind(|row| row.store == job.store);
         let (done, is_finished) = row.map_or((0, false), |row| (row.done, row.state == RowState::Done));
         let is_left = match job.items {
             0 => !is_finished && self.is_on_way_to_write(job, worker),
             items => done < items || (job.finishes && !is_finished),
         };
-        let goes_on =
-            || !self.is_over(job.worker, worker) && !waits_forever(facts, topology, absences, job.worker);
+        let goes_on = || !self.is_over(job.worker, worker) && !waits_forever(&self.activity, job.worker);
         (is_left && goes_on()).then_some(WorkLeft { store: job.store, done, items: job.items })
     }
 

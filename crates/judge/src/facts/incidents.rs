@@ -203,6 +203,11 @@ impl IncidentKind {
         matches!(self, Self::Stopped { why: StopCause::Worker(StopReason::Taken) })
     }
 
+    /// Returns true if the worker begins its program again: after a failure, after a crash, or on its schedule.
+    pub(crate) fn begins_pass(&self) -> bool {
+        matches!(self, Self::Restarts { .. } | Self::Restarted | Self::Starts { .. })
+    }
+
     /// Returns true if the worker leaves the current pass through its program.
     pub fn ends_pass(&self) -> bool {
         matches!(self, Self::Finished | Self::Stopped { .. } | Self::Restarts { .. } | Self::Restarted)

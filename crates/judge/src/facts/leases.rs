@@ -244,6 +244,13 @@ impl Facts {
         Some(LockDelay { from, next_grant, is_skewed, requested })
     }
 
+    /// Returns the grants that the service lost after their holders had learned of them.
+    pub(crate) fn forgotten_grants(&self) -> impl Iterator<Item = &Lease> {
+        self.leases
+            .iter()
+            .filter(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))) && lease.is_known_to_holder())
+    }
+
     /// Returns true if the holder has released a lease because it stopped. A queue then delivers the message again.
     pub fn is_given_back(&self, lease: &Lease) -> bool {
         lease.beliefs.last().is_some_and(|last| self.gives_back(&self.beliefs[*last]))

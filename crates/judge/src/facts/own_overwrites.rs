@@ -15,11 +15,9 @@ impl Facts {
         let between = earlier.sent.min(write.sent)..=earlier.sent.max(write.sent);
         let has_begun_again = || {
             self.incidents.iter().any(|incident| {
-                let is_start = matches!(
-                    incident.what,
-                    IncidentKind::Restarts { .. } | IncidentKind::Restarted | IncidentKind::Starts { .. }
-                );
-                is_start && incident.process == write.worker && between.contains(&incident.at)
+                incident.what.begins_pass()
+                    && incident.process == write.worker
+                    && between.contains(&incident.at)
             })
         };
         (earlier.worker, earlier.under) == (write.worker, write.under) && !has_begun_again()

@@ -145,6 +145,13 @@ impl Write {
 }
 
 impl Facts {
+    /// Returns the writes that a store has accepted without the lock.
+    pub(crate) fn unlocked_writes(&self) -> impl Iterator<Item = &Write> {
+        self.writes
+            .iter()
+            .filter(|write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue)
+    }
+
     /// Returns the index of the last accepted write of an item before an instant.
     pub fn write_of_item(&self, store: ProcessId, item: u32, before: SimTime) -> Option<usize> {
         self.writes.iter().rposition(|write| {

@@ -149,12 +149,8 @@ pub(super) fn unlocked_work<'a>(
     topology: &'a Topology,
     holds: &[Hold<'_>],
 ) -> Vec<(&'a str, ProcessId, Period)> {
-    let unlocked = facts
-        .writes
-        .iter()
-        .filter(|write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue);
     let mut last_sent: Map<ProcessId, SimTime> = Map::new();
-    let periods = unlocked.filter_map(|write| {
+    let periods = facts.unlocked_writes().filter_map(|write| {
         let (lock, worker) = (topology.lock_of(write.store)?, write.worker);
         let previous = last_sent.insert(worker, write.sent);
         let is_recent = |at: SimTime| previous.is_none_or(|previous| previous < at);

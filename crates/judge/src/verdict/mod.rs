@@ -132,16 +132,12 @@ impl<'a> Activity<'a> {
     }
 }
 
-/// Computes the verdict. The facts do not tell whether a program writes again after it has released its lock. So this counts
-/// every abandoned claim without a number of items as `unfinished`. The verdict of a `scenario::Run` follows the programs.
-pub fn verdict(facts: &Facts, topology: &Topology, horizon: SimTime) -> Verdict {
-    verdict_of(&Activity::new(facts, topology, horizon))
-}
-
+/// Computes the verdict.
 pub(crate) fn verdict_of(activity: &Activity<'_>) -> Verdict {
     let Activity { facts, topology, end, absences, working, .. } = activity;
     let writes = || facts.writes.iter().filter(|write| write.kind != WriteKind::Requeue);
     let count = |holds: &dyn Fn(&Write) -> bool| writes().filter(|write| holds(write)).count() as u64;
+    let is_stale_read = |read: &&Incident| matches!(read.what, IncidentKind::Read { stale: true, .. });
     let Times { overlap, concurrent_holders, gap, longest_takeover } = times(facts, absences, *end);
     let concurrent: Vec<Period> = working.values().flat_map(|periods| covered(periods, 2)).collect();
     Verdict {
@@ -154,8 +150,8 @@ pub(crate) fn verdict_of(activity: &Activity<'_>) -> Verdict {
         valid_rejected: valid_rejections(facts, topology).count() as u64,
         duplicates: writes().map(|write| write.duplicates).sum(),
         token_regressions: regressions(facts, topology).count() as u64,
-        lost_acks: facts.lost_writes + forgotten_grants(facts),
-        stale_reads: stale_reads(facts),
+        lost_acks: facts.lost_writes + facts.forgotten_grants().count() as u64,
+        stale_reads: facts.incidents.iter().filter(is_stale_read).count() as u64,
         gap,
         longest_takeover,
         spurious_losses: spurious_losses(activity),
@@ -217,17 +213,6 @@ pub fn regressions<'a>(
     })
 }
 
-/// Counts the grants that the service lost after their holders had learned of them.
-fn forgotten_grants(facts: &Facts) -> u64 {
-    let forgotten = |lease: &&Lease| matches!(lease.ended, Some((_, Ending::Forgotten)));
-    facts.leases.iter().filter(forgotten).filter(|lease| !lease.beliefs.is_empty()).count() as u64
-}
-
-fn stale_reads(facts: &Facts) -> u64 {
-    let stale = |incident: &&Incident| matches!(incident.what, IncidentKind::Read { stale: true, .. });
-    facts.incidents.iter().filter(stale).count() as u64
-}
-
 /// Counts the holders that lost their lease although no fault affected them or their links since
 /// the last renewal, whether they were told or not.
 fn spurious_losses<'a>(activity: &Activity<'a>) -> u64 {
@@ -255,8 +240,7 @@ fn spurious_losses<'a>(activity: &Activity<'a>) -> u64 {
     let undisturbed = |&(belief, until): &(&Belief, SimTime)| {
         let from = belief.last_renewal().map_or(belief.from, |stop| stop.set);
         !facts.blocks.iter().any(|block| {
-            block.from <= until
-                && block.until.is_none_or(|end| end >= from)
+            block.overlaps(from, until)
                 && holders(belief.worker).any(|holder| block.affects(holder, topology.host_of(holder)))
         })
     };

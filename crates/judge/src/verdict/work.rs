@@ -4,9 +4,8 @@ use document::model::items_in;
 use kernel::{Map, ProcessId};
 
 use super::Activity;
-use super::activity::Absences;
+
 use crate::facts::{Belief, DeadlineBy, Facts, IncidentKind, Lease, Loss, RowState, Write, WriteKind};
-use crate::world::topology::Topology;
 
 /// Work at a store that no worker will finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,20 +39,19 @@ impl UnfinishedJob {
 
 /// Returns the jobs that are not done and that no worker will finish, in the order of their stores.
 pub fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<Item = UnfinishedJob> + 'a {
-    let Activity { facts, topology, absences, .. } = activity;
+    let Activity { facts, topology, .. } = activity;
     topology.stores.iter().filter_map(move |&(store, _)| {
         let fails_again =
             topology.lock_of(store).is_some_and(|lock| activity.failed_attempts(lock).is_some());
         let jobs = || topology.jobs.iter().filter(move |job| job.store == store);
-        let may_continue = |worker| {
-            !fails_again && !is_final(absences, worker) && !waits_forever(facts, topology, absences, worker)
-        };
+        let may_continue =
+            |worker| !fails_again && !activity.is_final(worker) && !waits_forever(activity, worker);
         if jobs().any(|job| !job.needs_queued_row && may_continue(job.worker)) {
             return None;
         }
         let row = facts.rows.iter().rfind(|row| row.store == store);
         let (state, done) = row.map_or((RowState::Queued, 0), |row| (row.state, row.done));
-        let is_abandoned = state == RowState::Running && is_claim_abandoned(facts, absences, store);
+        let is_abandoned = state == RowState::Running && is_claim_abandoned(activity, store);
         if !is_abandoned && jobs().any(|job| may_continue(job.worker)) {
             return None;
         }
@@ -65,24 +63,16 @@ pub fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<Item = U
     })
 }
 
-fn is_final(absences: &Map<ProcessId, Absences>, process: ProcessId) -> bool {
-    absences.get(&process).is_some_and(Absences::is_final)
-}
-
 /// Returns true if a worker waits for a lock whose holder does nothing more, but whose lease has no expiry or is
 /// still renewed: by the holder's process after the end of its program, or by a sidecar.
-pub(crate) fn waits_forever(
-    facts: &Facts,
-    topology: &Topology,
-    absences: &Map<ProcessId, Absences>,
-    worker: ProcessId,
-) -> bool {
+pub(crate) fn waits_forever(activity: &Activity<'_>, worker: ProcessId) -> bool {
+    let Activity { facts, topology, absences, .. } = activity;
     let is_kept = |lease: &Lease| {
         let client = topology.sidecar_of(lease.worker).unwrap_or(lease.worker);
         let is_believed = lease.beliefs.last().is_some_and(|last| facts.beliefs[*last].ended.is_none());
         let is_renewed = is_believed && lease.deadlines.iter().any(|one| one.by == DeadlineBy::Renewal);
         (is_renewed || lease.never_expires())
-            && is_final(absences, lease.worker)
+            && activity.is_final(lease.worker)
             && absences.get(&client).is_none_or(|client| client.halted.is_none())
     };
     let mut waits = facts.lock_waits.iter().filter(|wait| wait.worker == worker && wait.until.is_none());
@@ -93,12 +83,13 @@ pub(crate) fn waits_forever(
 }
 
 /// Returns true if the worker that last claimed a store's row left its program before the end.
-fn is_claim_abandoned(facts: &Facts, absences: &Map<ProcessId, Absences>, store: ProcessId) -> bool {
+fn is_claim_abandoned(activity: &Activity<'_>, store: ProcessId) -> bool {
+    let facts = activity.facts;
     let Some(claim) = last_claim(facts, store) else { return false };
     let next = facts.incidents.iter().find(|incident| {
         incident.process == claim.worker && incident.record > claim.record && incident.what.ends_pass()
     });
-    next.map_or_else(|| is_final(absences, claim.worker), |next| next.what != IncidentKind::Finished)
+    next.map_or_else(|| activity.is_final(claim.worker), |next| next.what != IncidentKind::Finished)
 }
 
 /// Returns true if the newest holder that has claimed a store's row has released the lock, and since its grant the store has

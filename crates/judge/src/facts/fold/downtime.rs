@@ -10,10 +10,10 @@ use crate::facts::{Deadline, DeadlineBy};
 impl Fold<'_> {
     /// Takes the clock of a server that crashes out of the deadlines that it has not reached.
     pub(super) fn unwatch_deadlines(&mut self, server: ProcessId, crash: SimTime) {
-        if self.timing.is_timed_by_workers || self.clocks.keeps_time(self.host(server)) {
+        if self.expiry.is_by_workers() || self.clocks.keeps_time(self.host(server)) {
             return;
         }
-        if self.has_grant_copies() {
+        if self.topology.has_grant_copies {
             return self.move_copies(server, &mut |fold, deadline| fold.unwatch(deadline, crash));
         }
         for place in self.index.open.clone() {

@@ -42,11 +42,6 @@ impl GrantCopies {
 }
 
 impl Fold<'_> {
-    /// Returns true if grants consist of copies on several servers.
-    pub(super) fn has_grant_copies(&self) -> bool {
-        self.topology.has_grant_copies
-    }
-
     pub(super) fn copy_granted(&mut self, id: RecordId, record: &Record<SimTypes>, granted: &Granted) {
         let Some(deadline) = granted.deadline else { return };
         let deadline = self.deadline(id, record, deadline, DeadlineBy::Grant);

@@ -84,7 +84,7 @@ impl Fold<'_> {
     ) {
         let journal = self.journals.entry(store).or_default();
         let before = journal.written.last().map_or(0, |((txid, _), ())| *txid);
-        self.lost_writes += u64::from(before.saturating_sub(tail.txid));
+        self.facts.lost_writes += u64::from(before.saturating_sub(tail.txid));
         journal.written.retain(|(txid, _), ()| *txid <= tail.txid);
         let Some(last) =
             tail.last.filter(|_| journal.written.insert((tail.txid, tail.written), ()).is_none())

@@ -37,7 +37,7 @@ impl Fold<'_> {
         // Notes of a sidecar count as its worker's.
         let process = self.topology.lock_owner(record.process);
         match note {
-            N::Granted(granted) if self.has_grant_copies() => self.copy_granted(id, record, granted),
+            N::Granted(granted) if self.topology.has_grant_copies => self.copy_granted(id, record, granted),
             N::Granted(granted) => {
                 let set = granted.deadline;
                 let deadline = set.map(|set| self.deadline(id, record, set, DeadlineBy::Grant));
@@ -45,18 +45,18 @@ impl Fold<'_> {
             }
             N::Renewed { lease, deadline } => {
                 let deadline = self.deadline(id, record, *deadline, DeadlineBy::Renewal);
-                if self.has_grant_copies() {
+                if self.topology.has_grant_copies {
                     self.copy_renewed(process, *lease, &deadline);
                 } else {
                     self.set_deadline(*lease, &deadline);
                 }
             }
-            N::Restarted { leases: knows } if self.has_grant_copies() => {
+            N::Restarted { leases: knows } if self.topology.has_grant_copies => {
                 self.copies_forgotten(id, record, knows)
             }
             N::Restarted { leases: knows } => self.forgotten(id, record, knows.iter()),
             N::TookOver { term, leases } => self.took_over(id, record, *term, leases),
-            N::Freed { lock, grant, how, .. } if self.has_grant_copies() => {
+            N::Freed { lock, grant, how, .. } if self.topology.has_grant_copies => {
                 self.copy_freed(id, record, (lock, *grant), *how);
             }
             N::Freed { lock, grant, how, revision } => {
@@ -168,12 +168,13 @@ impl Fold<'_> {
         by: DeadlineBy,
     ) -> Deadline {
         let host = self.host(record.process);
-        let deadline = if self.timing.follows_wall_clock {
+        // Such servers note monotonic deadlines, but move them when their wall clocks are set.
+        let deadline = if matches!(self.expiry, locks::Expiry::Server(locks::ClockKind::Wall)) {
             self.clocks.on_wall(host, record.at, deadline)
         } else {
             deadline
         };
-        let until = if self.timing.is_timed_by_workers {
+        let until = if self.expiry.is_by_workers() {
             let workers = self.topology.group(Group::Workers).map(|worker| worker.host);
             self.clocks.when_for_workers(host, workers, record.at, deadline)
         } else {

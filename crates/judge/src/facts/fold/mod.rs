@@ -16,7 +16,7 @@ mod work;
 
 use ::locks::{GrantId, Key};
 use ::stores::Op;
-use document::model::{ClockKind, Expiry, Scenario};
+use document::model::{Expiry, Scenario};
 use kernel::{
     FaultId, HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace,
 };
@@ -33,37 +33,11 @@ use crate::world::topology::Topology;
 use actors::SidecarMsg;
 use actors::types::{Msg, Note, SimTypes, Write};
 
-/// Derives the facts of a run from its trace. A trace does not tell whose clock ends a lease, or at which point a pause
-/// stops its process. So this reads all deadlines as the servers have noted them, and begins each pause with its fault.
-/// The facts of a `scenario::Run` follow its scenario in both.
-pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
-    fold_with(trace, topology, Timing::default())
-}
-
 /// Derives the facts of a run of this scenario.
 pub fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) -> Facts {
-    let timing = Timing {
-        is_timed_by_workers: scenario.lock.expiry().is_by_workers(),
-        follows_wall_clock: scenario.lock.expiry() == Expiry::Server(ClockKind::Wall),
-        pauses_before_send: pauses::pauses_before_send(scenario),
-    };
-    let mut facts = fold_with(trace, topology, timing);
-    facts.find_minimum_holds(scenario, topology);
-    facts
-}
-
-/// The settings that decide the true times of some records.
-#[derive(Default)]
-struct Timing {
-    is_timed_by_workers: bool,
-    /// True if the servers note monotonic deadlines, but move them when their wall clocks are set.
-    follows_wall_clock: bool,
-    pauses_before_send: Vec<FaultId>,
-}
-
-fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Facts {
     let mut fold = Fold {
-        timing,
+        expiry: scenario.lock.expiry(),
+        pauses_before_send: pauses::pauses_before_send(scenario),
         taken_early: Vec::new(),
         trace,
         topology,
@@ -80,7 +54,7 @@ fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Fa
         acked_since_boot: Map::new(),
         versions: Map::new(),
         acked_when_sent: RequestMap::new(),
-        lost_writes: 0,
+
         last_grant: LastEvent::default(),
         last_decisions: Map::new(),
         without_sidecar: Map::new(),
@@ -98,11 +72,11 @@ fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Fa
         }
     }
     index::link(&mut fold.facts);
-    fold.facts.lost_writes = fold.lost_writes;
+    fold.facts.find_minimum_holds(scenario, topology);
     fold.facts
 }
 
-/// Reports if [`fold`] reads a record for the verdict. The others are only causes.
+/// Reports if [`facts_of`] reads a record for the verdict. The others are only causes.
 pub(crate) fn needed_for_verdict(what: &RecordKind<SimTypes>, cause: RecordId) -> bool {
     match what {
         RecordKind::Input(InputKind::Message) => cause != RecordId::NONE,
@@ -123,7 +97,8 @@ struct Fold<'a> {
     trace: &'a Trace<SimTypes>,
     topology: &'a Topology,
     clocks: Clocks<'a>,
-    timing: Timing,
+    expiry: Expiry,
+    pauses_before_send: Vec<FaultId>,
     /// Notes that a pause has held back, and that were taken with their input.
     taken_early: Vec<RecordId>,
     facts: Facts,
@@ -148,7 +123,7 @@ struct Fold<'a> {
     versions: Map<ProcessId, u64>,
     /// Highest acknowledged version at the time of each read request.
     acked_when_sent: RequestMap<u64>,
-    lost_writes: u64,
+
     /// Last grant, and last decision of each store. A decision depends on the newest grant.
     last_grant: LastEvent,
     last_decisions: Map<ProcessId, LastEvent>,

@@ -26,7 +26,7 @@ impl Fold<'_> {
     /// the last of them.
     pub(super) fn stop_at_input(&mut self, id: RecordId, input: &Record<SimTypes>) {
         let mut is_stopped = false;
-        for fault in &self.timing.pauses_before_send {
+        for fault in &self.pauses_before_send {
             let (blocks, host) = (&mut self.facts.blocks, self.topology.host_of(input.process));
             let Some(place) = blocks.iter().position(|block| block.fault == *fault) else { continue };
             if blocks[place].until.is_none() && blocks[place].affects(input.process, host) {

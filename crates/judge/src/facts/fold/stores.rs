@@ -89,7 +89,7 @@ impl Fold<'_> {
             stores::Note::Opened(row) => {
                 let is = u64::from(row.version);
                 let acked = self.acked_since_boot.insert(store, is).unwrap_or(0);
-                self.lost_writes += acked.saturating_sub(is);
+                self.facts.lost_writes += acked.saturating_sub(is);
                 self.row(at, store, row);
             }
         }
@@ -184,7 +184,7 @@ impl Fold<'_> {
             Op::Write(_, item) if item.first > 0 => Some(Part { first: item.first, is_last: true }),
             Op::Write(..) | Op::Raise(_) | Op::Finish(_) | Op::Requeue(_) | Op::Read | Op::Scan => None,
         };
-        let (token, under) = (token.map(|token| token.0), under);
+
         self.facts.writes.push(Write {
             at,
             sent,
@@ -192,7 +192,7 @@ impl Fold<'_> {
             worker,
             kind,
             part,
-            token,
+            token: token.map(|token| token.0),
             carried,
             under,
             accepted,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use kernel::{ProcessId, Span};
-use locks::{ClientConfig, HolderQuery, Policy};
+use locks::{ClientConfig, Policy};
 
 use super::{Group, Topology, usual_delay};
 use actors::{Actor, BackgroundWriter};
@@ -62,11 +62,6 @@ impl<'a> Service<'a> {
             Some(index) if self.lock.is_leadership() => [self.members[index % self.members.len()]].into(),
             Some(_) | None => self.members(),
         }
-    }
-
-    /// Returns a query for the holder of a lock, for processes that do not want the lock.
-    pub(super) fn holder_query(&self, lock: &locks::Key, has_queue: bool) -> HolderQuery {
-        self.lock.client().holder_query(lock, has_queue)
     }
 
     pub(super) fn background_writer(&self, me: ProcessId) -> Actor {

@@ -45,6 +45,6 @@ pub(super) fn grant_checker(
     if let Some((_, gap)) = in_database(scenario, topology).into_iter().find(|(store, _)| *store == me) {
         return Some(GrantChecker::in_database(topology.only_server()?, lock.clone(), gap == Span::ZERO));
     }
-    let question = holder_query(scenario, lock, service);
+    let question = holder_query(scenario, lock);
     Some(GrantChecker::new(Rc::new(GrantCheckerConfig { members: service.members(), question })))
 }

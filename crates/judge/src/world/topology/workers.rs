@@ -214,12 +214,12 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
 }
 
 /// Returns a query for the holder of a lock, for processes that do not want the lock.
-pub(super) fn holder_query(scenario: &Scenario, lock: &str, service: &Service<'_>) -> HolderQuery {
+pub(super) fn holder_query(scenario: &Scenario, lock: &str) -> HolderQuery {
     let queues = scenario
         .worker
         .iter()
         .any(|worker| scenario.waits_in_queue(worker) && worker.locks().contains(&lock));
-    service.holder_query(&lock.into(), queues)
+    scenario.lock.client().holder_query(&lock.into(), queues)
 }
 
 pub(super) fn sweeper(
@@ -233,7 +233,7 @@ pub(super) fn sweeper(
     let stores = sweeper.store.iter().map(|store| {
         let store = topology.process(store).expect("a valid document names existing stores");
         let lock = sweeper.lock.as_deref().or_else(|| topology.lock_of(store).map(|lock| &**lock));
-        (store, holder_query(scenario, lock.unwrap_or_default(), service))
+        (store, holder_query(scenario, lock.unwrap_or_default()))
     });
     Actor::Sweeper(Sweeper::new(Rc::new(SweeperConfig {
         members: service.members(),
