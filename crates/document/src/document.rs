@@ -60,15 +60,9 @@ impl Document {
         }
     }
 
-    /// Parses the TOML of a built-in scenario. A program that uses only this function and
-    /// [`Self::built_in_scenario`] contains neither the JSON reader nor the checks.
+    /// Parses the TOML of a built-in scenario. A program that uses only this function does not contain the JSON reader.
     pub fn parse_built_in(text: &str) -> Option<Self> {
         Some(Self::unedited(text.parse().ok()?, Source { text: text.into(), is_json: false }))
-    }
-
-    /// Reads the scenario without checks, for a built-in scenario whose faults were moved.
-    pub fn built_in_scenario(&self) -> Option<Scenario> {
-        inherit::resolve(defaults::read_scenario(&self.root, None).ok()?).ok()
     }
 
     /// Reads and checks the scenario, and resolves the settings that workers inherit. Returns all

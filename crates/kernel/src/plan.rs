@@ -98,8 +98,6 @@ pub struct Plan<M: Machine> {
 impl<M: Machine> Plan<M> {
     /// Latest end of a simulation: see [`HORIZON_MAX`].
     pub const HORIZON_MAX: SimTime = SimTime::from_micros(HORIZON_MAX.display_micros() as u64);
-    /// Maximum number of hosts, and maximum number of processes.
-    pub const MEMBERS_MAX: usize = MEMBERS_MAX;
 
     /// Creates an empty plan that ends at `horizon`. Panics if `horizon` is later than
     /// [`Plan::HORIZON_MAX`].
@@ -126,14 +124,14 @@ impl<M: Machine> Plan<M> {
 
     /// Adds a host.
     pub fn host(&mut self, spec: HostSpec) -> HostId {
-        assert!(self.hosts.len() < Self::MEMBERS_MAX, "a simulation has at most 256 hosts");
+        assert!(self.hosts.len() < MEMBERS_MAX, "a simulation has at most 256 hosts");
         self.hosts.push(spec);
         HostId(self.hosts.len() as u16 - 1)
     }
 
     /// Adds a process with its machine. Processes are numbered from 0 in the order of these calls.
     pub fn process(&mut self, spec: ProcessSpec, machine: M) -> ProcessId {
-        assert!(self.processes.len() < Self::MEMBERS_MAX, "a simulation has at most 256 processes");
+        assert!(self.processes.len() < MEMBERS_MAX, "a simulation has at most 256 processes");
         assert!(spec.host.index() < self.hosts.len(), "a process must run on a host of the plan");
         self.processes.push(spec);
         self.initial_machines.push(machine);

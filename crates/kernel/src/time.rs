@@ -227,38 +227,34 @@ impl Sub<SimTime> for SimTime {
     }
 }
 
-/// Formats seconds with as many decimals as necessary, but at least `least`.
-fn seconds(micros: u64, least: usize) -> String {
-    let mut text = format!("{}.{:06}", micros / 1_000_000, micros % 1_000_000);
-    let shortest = text.len() - 6 + least;
-    while text.len() > shortest && text.ends_with('0') {
-        text.pop();
-    }
-    text.trim_end_matches('.').to_string()
+/// Formats seconds with as many decimals as necessary.
+fn seconds(micros: u64) -> String {
+    let text = format!("{}.{:06}", micros / 1_000_000, micros % 1_000_000);
+    text.trim_end_matches('0').trim_end_matches('.').to_string()
 }
 
 impl fmt::Display for SimTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} s", seconds(self.display_micros() as u64, 0))
+        write!(f, "{} s", seconds(self.display_micros() as u64))
     }
 }
 impl fmt::Display for Mono {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} s", seconds(self.display_micros() as u64, 0))
+        write!(f, "{} s", seconds(self.display_micros() as u64))
     }
 }
 impl fmt::Display for Wall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let micros = self.display_micros();
-        write!(f, "{}{} s", if micros < 0 { "−" } else { "" }, seconds(micros.unsigned_abs(), 0))
+        write!(f, "{}{} s", if micros < 0 { "−" } else { "" }, seconds(micros.unsigned_abs()))
     }
 }
 impl fmt::Display for Span {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.display_micros() as u64 {
-            micros if micros >= 1_000_000 || micros == 0 => write!(f, "{} s", seconds(micros, 0)),
+            micros if micros >= 1_000_000 || micros == 0 => write!(f, "{} s", seconds(micros)),
             micros if micros >= 1_000 => {
-                write!(f, "{} ms", seconds(micros * 1_000, 0))
+                write!(f, "{} ms", seconds(micros * 1_000))
             }
             micros => write!(f, "{micros} µs"),
         }

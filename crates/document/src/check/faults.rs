@@ -7,7 +7,7 @@ use super::processes::ROLES;
 use crate::model::{After, At, Fault, Feature, Names, Store, requires_tokens};
 use format::base::limits::NTH_MAX;
 use format::base::{Location, hint};
-use format::values::anchor::{self, ProcessKind};
+use format::values::anchor::{self, EventPattern, ProcessKind};
 
 /// Kind of target.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -80,42 +80,23 @@ impl Checker<'_> {
         match anchor::parse(&after.after) {
             Err((message, hint)) => self.report_with_hint(location, message, hint),
             Ok(pattern) if pattern.subject == "anyone" => {}
-            Ok(pattern) if ROLES.contains(&pattern.subject) => {
-                let process_kind =
-                    if pattern.subject == "holder" { ProcessKind::Worker } else { ProcessKind::Server };
-                if process_kind != pattern.verb.process_kind() {
-                    let (is, verb, possessive) =
-                        (process_kind.words(), pattern.verb.name(), pattern.verb.process_kind().words());
-                    self.report(
-                        location,
-                        format!(
-                            "the {} is {is}, but \"{verb}\" is an event of {possessive}",
-                            pattern.subject
-                        ),
-                    );
+            Ok(EventPattern { subject, verb }) => {
+                let (who, is) = match self.processes.get(subject) {
+                    _ if subject == "holder" => (format!("the {subject}"), ProcessKind::Worker),
+                    _ if ROLES.contains(&subject) => (format!("the {subject}"), ProcessKind::Server),
+                    Some(process) => (format!("`{subject}`"), process.process_kind),
+                    None => {
+                        let names =
+                            self.processes.names_of(verb.process_kind()).chain(ROLES).chain(["anyone"]);
+                        let hint = hint(subject, names);
+                        return self.report_with_hint(location, format!("unknown process `{subject}`"), hint);
+                    }
+                };
+                if is != verb.process_kind() {
+                    let (is, verb, wanted) = (is.words(), verb.name(), verb.process_kind().words());
+                    self.report(location, format!("{who} is {is}, but \"{verb}\" is an event of {wanted}"));
                 }
             }
-            Ok(pattern) => match self.processes.get(pattern.subject) {
-                Some(process) if process.process_kind == pattern.verb.process_kind() => {}
-                Some(process) => {
-                    let (is, verb, possessive) = (
-                        process.process_kind.words(),
-                        pattern.verb.name(),
-                        pattern.verb.process_kind().words(),
-                    );
-                    self.report(
-                        location,
-                        format!("`{}` is {is}, but \"{verb}\" is an event of {possessive}", pattern.subject),
-                    );
-                }
-                None => {
-                    let hint = hint(
-                        pattern.subject,
-                        self.processes.names_of(pattern.verb.process_kind()).chain(ROLES).chain(["anyone"]),
-                    );
-                    self.report_with_hint(location, format!("unknown process `{}`", pattern.subject), hint);
-                }
-            },
         }
     }
 
@@ -167,9 +148,7 @@ impl Checker<'_> {
                     self.report(on.clone(), "expected at least one process");
                 }
                 for (index, name) in fault.on.iter().enumerate() {
-                    let is_list = matches!(fault.on, Names::Several(_));
-                    let location = if is_list { on.item(index, None) } else { on.clone() };
-                    self.target(location, name, TargetKind::Disk);
+                    self.target(fault.on.location(&on, index), name, TargetKind::Disk);
                 }
                 if let Some(name) = &fault.backup_of {
                     self.target(location.key("backup_of"), name, TargetKind::Disk);
@@ -206,9 +185,9 @@ impl Checker<'_> {
         if matches!(name, "leader" | "follower") {
             return Some(ProcessKind::Server.words());
         }
-        let is_journal = |store: &Store| store.name == name && store.properties().is_replicated;
+
         match self.processes.get(name)?.process_kind {
-            ProcessKind::Store if self.raw.store.iter().any(is_journal) => Some(ProcessKind::Node.words()),
+            ProcessKind::Store if self.is_journal(name) => Some(ProcessKind::Node.words()),
             process_kind @ (ProcessKind::Server | ProcessKind::Store | ProcessKind::Node) => {
                 Some(process_kind.words())
             }

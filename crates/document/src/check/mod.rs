@@ -85,6 +85,10 @@ impl Checker<'_> {
         self.findings.push(location.finding(message).hint(hint));
     }
 
+    fn is_journal(&self, name: &str) -> bool {
+        self.raw.store.iter().any(|store| store.name == name && store.properties().is_replicated)
+    }
+
     /// Checks the interval of a repeated action.
     fn interval(&mut self, location: Location, every: Option<Dur>) {
         self.findings.extend(every.and_then(too_short).map(|message| location.finding(message)));

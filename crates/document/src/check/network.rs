@@ -6,6 +6,13 @@ use crate::model::Names;
 use format::base::limits::{PPM_MAX, PPM_MIN};
 use format::base::{Location, hint};
 
+impl Names {
+    /// Returns the place of the name with this index, if the names are at `location`.
+    pub(super) fn location(&self, location: &Location, index: usize) -> Location {
+        if matches!(self, Self::Several(_)) { location.item(index, None) } else { location.clone() }
+    }
+}
+
 impl Checker<'_> {
     pub(super) fn network(&mut self) {
         let network = &self.raw.network;
@@ -46,11 +53,7 @@ impl Checker<'_> {
             if is_known {
                 continue;
             }
-            let location = if matches!(names, Names::Several(_)) {
-                location.item(index, None)
-            } else {
-                location.clone()
-            };
+            let location = names.location(location, index);
             if ROLES.contains(&name) {
                 self.report(
                     location,

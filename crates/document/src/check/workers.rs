@@ -5,8 +5,8 @@ use kernel::Span;
 
 use super::Checker;
 use crate::model::{
-    Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, Store, TimeoutAction, Wait, WaitSupport,
-    Worker, kinds_with, visit,
+    Backoff, DisconnectAction, Feature, GiveUp, Names, Renew, TimeoutAction, Wait, WaitSupport, Worker,
+    kinds_with, visit,
 };
 use format::base::limits::REQUEUES_MAX;
 use format::base::text::rounded_length;
@@ -56,10 +56,9 @@ impl Checker<'_> {
             self.report(location.clone(), "expected at least one store");
         }
         for (index, name) in stores.iter().enumerate() {
-            let is_list = matches!(stores, Names::Several(_));
-            let location = if is_list { location.item(index, None) } else { location.clone() };
-            let is_journal = |store: &Store| store.name == name && store.properties().is_replicated;
-            if self.raw.store.iter().any(is_journal) {
+            let location = stores.location(location, index);
+
+            if self.is_journal(name) {
                 self.report(
                     location.clone(),
                     "a sweeper cannot check a journal, which has no index of claims",
@@ -74,8 +73,7 @@ impl Checker<'_> {
 
     /// Checks the workers.
     pub(super) fn workers(&mut self) {
-        let workers: Vec<(&Worker, &Worker)> = self.raw.worker.iter().zip(&self.resolved.worker).collect();
-        for (index, (raw, resolved)) in workers.into_iter().enumerate() {
+        for (index, (raw, resolved)) in self.raw.worker.iter().zip(&self.resolved.worker).enumerate() {
             let location = Location::root().key("worker").item(index, Some(&raw.name));
             self.ttl = self.raw.lock_of(resolved).granted_ttl();
             self.client(&location, raw);
@@ -104,13 +102,10 @@ impl Checker<'_> {
         if worker.on_store_timeout != Some(TimeoutAction::ReadFirst) {
             return;
         }
-        let is_journal = |name: &str| {
-            let mut stores = self.raw.store.iter();
-            stores.any(|store| store.name == name && store.properties().is_replicated)
-        };
+
         let mut journal = None;
         visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
-            journal = journal.or_else(|| step.written_store().filter(|name| is_journal(name)));
+            journal = journal.or_else(|| step.written_store().filter(|name| self.is_journal(name)));
         });
         if let Some(name) = journal {
             let message = format!(
@@ -151,7 +146,7 @@ impl Checker<'_> {
         if !self.raw.lock.has(Feature::SeparateQueue) {
             return;
         }
-        let workers: Vec<&Worker> = self.resolved.worker.iter().collect();
+        let workers = &self.resolved.worker;
         for lock in self.locks.clone() {
             let mut takers = workers.iter().enumerate().filter(|(_, worker)| worker.locks().contains(&lock));
             let Some((_, first)) = takers.next() else { continue };

@@ -54,8 +54,9 @@ impl Document {
         table
     }
 
-    /// Returns the text with current names, and with the marker as its first key if it needs one.
-    pub(super) fn marked_text(&self) -> Cow<'_, str> {
+    /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are, except that a
+    /// document which exceeds the later limits gets `old_limits` as its first key.
+    pub fn upgraded_text(&self) -> Cow<'_, str> {
         let text = &*self.source.text;
         if !self.needs_marker() || parse::parse(text).is_ok_and(|(written, _)| written.get(MARKER).is_some())
         {

@@ -8,8 +8,6 @@ mod names;
 mod outdated;
 mod text;
 
-use std::borrow::Cow;
-
 use self::names::Place;
 use crate::document::Document;
 use format::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
@@ -17,12 +15,6 @@ use format::syntax::value::{Table, Value, name_of};
 use format::values::duration::Dur;
 
 impl Document {
-    /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are, except that a
-    /// document which exceeds the later limits gets the key `old_limits`.
-    pub fn upgraded_text(&self) -> Cow<'_, str> {
-        self.marked_text()
-    }
-
     /// Translates a document that was just parsed.
     pub(crate) fn upgraded(mut self) -> Result<Self, Problems> {
         let had_horizon = self.root.get("horizon").is_some();

@@ -132,11 +132,7 @@ fn entries<T: Read>(from: &Reader<'_>) -> impl Iterator<Item = (String, T)> {
 
 impl<T: Read> Read for Map<String, T> {
     fn read(from: &Reader<'_>) -> Self {
-        let mut map = Self::new();
-        for (key, value) in entries(from) {
-            map.insert(key, value);
-        }
-        map
+        entries(from).collect()
     }
 }
 

@@ -122,8 +122,7 @@ impl<M: Machine> World<M> {
     /// up, the host notifies the peers.
     pub(super) fn close_connections_of(&mut self, process: ProcessId, incarnation: u32, cause: RecordId) {
         self.remove_ends(process, |_| true);
-        let state = &self.processes[process.index()];
-        if state.host_answers() && self.hosts[state.host.index()].suspensions == 0 {
+        if self.host_is_up(process) {
             self.notify_peers_of_close(process, incarnation, None, Span::ZERO, cause);
         } else {
             // The host forgets what it was retransmitting.
