@@ -1,6 +1,5 @@
 //! Configuration of a server.
 
-use std::fmt;
 use std::rc::Rc;
 
 use kernel::{ProcessId, Rng, Span};
@@ -75,28 +74,6 @@ pub enum Reads {
     CheckQuorum,
 }
 
-/// Error in a configuration.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ConfigError {
-    /// There are no peers, or more than [`VOTERS_MAX`].
-    PeerCount(usize),
-    /// A peer is listed twice.
-    PeerTwice(ProcessId),
-    /// This server is not one of the peers.
-    NotAPeer(ProcessId),
-    /// The heartbeat interval is not shorter than the minimum election timeout.
-    HeartbeatTooSlow,
-    /// The maximum election timeout is below the minimum, or the step is zero.
-    ElectionRange,
-    /// `entries_per_append_max` is zero.
-    NoEntriesPerAppend,
-    /// The method for reads relies on check-quorum, which is off.
-    ReadsNeedCheckQuorum,
-    /// The lease can outlast the time for which voters protect the leader, even with perfect
-    /// clocks.
-    LeaseOutlastsElection,
-}
-
 impl ElectionTimeout {
     /// Creates a range of all microseconds from `min` to `max`.
     pub const fn uniform(min: Span, max: Span) -> Self {
@@ -143,46 +120,16 @@ impl Config {
         if leader.is_some() { &self.election } else { &self.leaderless }
     }
 
-    /// Checks that the protocol is safe and live with this configuration.
-    /// [`Raft::start`](crate::Raft::start) rejects only malformed configurations, so that the
-    /// effects of an unsafe one can be shown.
-    ///
-    /// # Errors
-    /// Returns the first error found.
-    pub fn check(&self) -> Result<(), ConfigError> {
-        self.check_shape()?;
-        if self.heartbeat >= self.election.min {
-            return Err(ConfigError::HeartbeatTooSlow);
+    /// Panics if the configuration is malformed. An unsafe one passes, so that its effects can be shown.
+    pub(crate) fn assert_well_formed(&self) {
+        assert!((1..=VOTERS_MAX).contains(&self.peers.len()), "the number of peers is out of range");
+        for (position, peer) in self.peers.iter().enumerate() {
+            assert!(!self.peers[..position].contains(peer), "a peer is listed twice");
         }
-        match self.reads {
-            Reads::ReadIndex => Ok(()),
-            Reads::Lease { .. } | Reads::CheckQuorum if !self.check_quorum => {
-                Err(ConfigError::ReadsNeedCheckQuorum)
-            }
-            Reads::Lease { span } if span >= self.election.min => Err(ConfigError::LeaseOutlastsElection),
-            Reads::Lease { .. } | Reads::CheckQuorum => Ok(()),
-        }
-    }
-
-    pub(crate) fn check_shape(&self) -> Result<(), ConfigError> {
-        if self.peers.is_empty() || self.peers.len() > VOTERS_MAX {
-            return Err(ConfigError::PeerCount(self.peers.len()));
-        }
-        for (position, &peer) in self.peers.iter().enumerate() {
-            if self.peers[..position].contains(&peer) {
-                return Err(ConfigError::PeerTwice(peer));
-            }
-        }
-        if self.position(self.me).is_none() {
-            return Err(ConfigError::NotAPeer(self.me));
-        }
-        if self.election.max < self.election.min || self.election.step == Span::ZERO {
-            return Err(ConfigError::ElectionRange);
-        }
-        if self.entries_per_append_max == 0 {
-            return Err(ConfigError::NoEntriesPerAppend);
-        }
-        Ok(())
+        assert!(self.position(self.me).is_some(), "a server must be among its own peers");
+        let ElectionTimeout { min, max, step } = self.election;
+        assert!(max >= min && step != Span::ZERO, "the range of election timeouts is empty");
+        assert!(self.entries_per_append_max > 0, "an append must hold at least one entry");
     }
 
     /// Returns the index of a peer in `peers`.
@@ -190,29 +137,6 @@ impl Config {
         self.peers.iter().position(|&other| other == peer)
     }
 }
-
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::PeerCount(count) => write!(f, "{count} peers; a cluster has 1 to {VOTERS_MAX}"),
-            Self::PeerTwice(peer) => write!(f, "process {} is listed twice among the peers", peer.0),
-            Self::NotAPeer(me) => write!(f, "process {} is not among its own peers", me.0),
-            Self::HeartbeatTooSlow => {
-                write!(f, "the heartbeat interval must be below the minimum election timeout")
-            }
-            Self::ElectionRange => write!(f, "the range of election timeouts is empty"),
-            Self::NoEntriesPerAppend => write!(f, "an append must hold at least one entry"),
-            Self::ReadsNeedCheckQuorum => {
-                write!(f, "reads without a round of heartbeats require check-quorum")
-            }
-            Self::LeaseOutlastsElection => {
-                write!(f, "the read lease must be shorter than the minimum election timeout")
-            }
-        }
-    }
-}
-
-impl std::error::Error for ConfigError {}
 
 #[cfg(test)]
 mod tests {
@@ -227,28 +151,20 @@ mod tests {
     }
 
     #[test]
-    fn a_plain_configuration_is_sound_and_each_error_is_named() {
-        type Edit = fn(&mut Config);
-        let cases: [(Edit, Result<(), ConfigError>); 11] = [
-            (|_| (), Ok(())),
-            (|c| c.peers = [].into(), Err(ConfigError::PeerCount(0))),
-            (|c| c.peers = (0..17).map(ProcessId).collect(), Err(ConfigError::PeerCount(17))),
-            (|c| c.peers = [ProcessId(4), ProcessId(4)].into(), Err(ConfigError::PeerTwice(ProcessId(4)))),
-            (|c| c.me = ProcessId(6), Err(ConfigError::NotAPeer(ProcessId(6)))),
-            (|c| c.heartbeat = c.election.min, Err(ConfigError::HeartbeatTooSlow)),
-            (|c| c.election.max = Span::ZERO, Err(ConfigError::ElectionRange)),
-            (|c| c.entries_per_append_max = 0, Err(ConfigError::NoEntriesPerAppend)),
-            (|c| c.reads = Reads::Lease { span: c.election.min }, Err(ConfigError::LeaseOutlastsElection)),
-            (|c| c.reads = Reads::Lease { span: c.heartbeat }, Ok(())),
-            (
-                |c| (c.reads, c.check_quorum) = (Reads::CheckQuorum, false),
-                Err(ConfigError::ReadsNeedCheckQuorum),
-            ),
+    fn a_plain_configuration_passes_and_each_malformed_one_panics() {
+        config().assert_well_formed();
+        let edits: [fn(&mut Config); 6] = [
+            |c| c.peers = [].into(),
+            |c| c.peers = (0..17).map(ProcessId).collect(),
+            |c| c.peers = [ProcessId(4), ProcessId(4)].into(),
+            |c| c.me = ProcessId(6),
+            |c| c.election.max = Span::ZERO,
+            |c| c.entries_per_append_max = 0,
         ];
-        for (number, (edit, expected)) in cases.into_iter().enumerate() {
+        for (number, edit) in edits.into_iter().enumerate() {
             let mut edited = config();
             edit(&mut edited);
-            assert_eq!(edited.check(), expected, "case {number}");
+            assert!(std::panic::catch_unwind(|| edited.assert_well_formed()).is_err(), "case {number}");
         }
     }
 

@@ -58,7 +58,7 @@ mod snapshot;
 mod transfer;
 mod types;
 
-pub use config::{Config, ConfigError, ElectionTimeout, Reads};
+pub use config::{Config, ElectionTimeout, Reads};
 pub use disk::{Disk, Write};
 pub use log::{Entry, Log, LogId, Payload};
 pub use message::{Append, Message, Rejection};

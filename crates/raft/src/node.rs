@@ -71,15 +71,12 @@ impl<A: App> Raft<A> {
     /// entry after its snapshot. Its timers start at [`Input::Boot`].
     ///
     /// Panics if the list of peers is malformed or the range of election timeouts is empty.
-    /// [`Config::check`] detects this in advance.
     pub fn start(config: Config, disk: &Disk<A>, rng: Rng) -> Self {
         Self::with(config, disk, None, rng)
     }
 
     fn with(config: Config, disk: &Disk<A>, leader: Option<ProcessId>, mut rng: Rng) -> Self {
-        if let Err(error) = config.check_shape() {
-            panic!("a server cannot start: {error}");
-        }
+        config.assert_well_formed();
         let position = config.position(config.me).expect("the configuration was checked");
         let life = rng.below(1 << 32);
         let timeout = config.waits(leader).draw(&mut rng);
