@@ -284,7 +284,6 @@ impl Worker {
             next_id: 0,
             connection: 0,
             config,
-
             task: Task::None,
         }
     }

@@ -185,7 +185,6 @@ impl Checker<'_> {
         if matches!(name, "leader" | "follower") {
             return Some(ProcessKind::Server.words());
         }
-
         match self.processes.get(name)?.process_kind {
             ProcessKind::Store if self.is_journal(name) => Some(ProcessKind::Node.words()),
             process_kind @ (ProcessKind::Server | ProcessKind::Store | ProcessKind::Node) => {

@@ -57,7 +57,6 @@ impl Checker<'_> {
         }
         for (index, name) in stores.iter().enumerate() {
             let location = stores.location(location, index);
-
             if self.is_journal(name) {
                 self.report(
                     location.clone(),
@@ -102,7 +101,6 @@ impl Checker<'_> {
         if worker.on_store_timeout != Some(TimeoutAction::ReadFirst) {
             return;
         }
-
         let mut journal = None;
         visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
             journal = journal.or_else(|| step.written_store().filter(|name| self.is_journal(name)));

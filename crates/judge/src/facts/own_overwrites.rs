@@ -2,7 +2,7 @@
 //!
 //! No lock and no fence stops such a write, because both writes can have the same grant and the same token.
 
-use super::{Facts, IncidentKind, Write, WriteKind};
+use super::{Facts, Write, WriteKind};
 use crate::world::topology::Topology;
 
 impl Facts {

@@ -4,7 +4,6 @@ use document::model::items_in;
 use kernel::{Map, ProcessId};
 
 use super::Activity;
-
 use crate::facts::{Belief, DeadlineBy, Facts, IncidentKind, Lease, Loss, RowState, Write, WriteKind};
 
 /// Work at a store that no worker will finish.

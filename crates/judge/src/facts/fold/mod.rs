@@ -54,7 +54,6 @@ pub fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenari
         acked_since_boot: Map::new(),
         versions: Map::new(),
         acked_when_sent: RequestMap::new(),
-
         last_grant: LastEvent::default(),
         last_decisions: Map::new(),
         without_sidecar: Map::new(),
@@ -123,7 +122,6 @@ struct Fold<'a> {
     versions: Map<ProcessId, u64>,
     /// Highest acknowledged version at the time of each read request.
     acked_when_sent: RequestMap<u64>,
-
     /// Last grant, and last decision of each store. A decision depends on the newest grant.
     last_grant: LastEvent,
     last_decisions: Map<ProcessId, LastEvent>,

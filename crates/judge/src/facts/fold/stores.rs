@@ -184,7 +184,6 @@ impl Fold<'_> {
             Op::Write(_, item) if item.first > 0 => Some(Part { first: item.first, is_last: true }),
             Op::Write(..) | Op::Raise(_) | Op::Finish(_) | Op::Requeue(_) | Op::Read | Op::Scan => None,
         };
-
         self.facts.writes.push(Write {
             at,
             sent,
