@@ -114,7 +114,7 @@ impl Block {
 
 fn option(line: &str) -> Option<(String, String)> {
     let (name, value) = line.split_once('=')?;
-    let name = Options::ALL_NAMES.iter().chain(&OTHER_OPTIONS).find(|known| **known == name.trim())?;
+    let name = Options::NAMES.iter().chain(&OTHER_OPTIONS).find(|known| **known == name.trim())?;
     let (value, rest) = quoted(value.trim())?;
     let rest = rest.trim_start();
     (rest.is_empty() || rest.starts_with('#')).then(|| ((*name).to_owned(), value))

@@ -22,6 +22,7 @@ pub struct Drawing {
     figure: Figure,
     /// The search that adds positions, until it is over.
     changes: Option<Changes>,
+    /// True if that search has not examined the whole range.
     has_gaps: bool,
     positions: Vec<Value>,
     table: Table,
@@ -78,7 +79,7 @@ impl Drawing {
         check_size(self.table.bytes())?;
         if let Some(changes) = &mut self.changes {
             if let Some(mut values) = changes.advance(&self.figure)? {
-                self.has_gaps = changes.has_gaps();
+                self.has_gaps = changes.has_gaps;
                 values.append(&mut self.positions);
                 (self.changes, self.positions) = (None, self.figure.in_order(values));
             }
@@ -109,11 +110,6 @@ impl Drawing {
     /// Returns the positions of the control. They are complete when the first frame is drawn.
     pub fn positions(&self) -> &[Value] {
         &self.positions
-    }
-
-    /// Returns true if the search for changes of the outcome has not examined the whole range.
-    pub fn has_gaps(&self) -> bool {
-        self.has_gaps
     }
 
     /// Returns the reasons why a finished figure may not show what its author wants.

@@ -32,10 +32,8 @@ impl Options {
     pub const CONTROL: &str = "none";
 
     /// Names of all options.
-    pub const ALL_NAMES: &[&str] =
+    pub const NAMES: &[&str] =
         &["control", "value", "label", "caption", "lanes", "view", "app", "listing", "number", "logs"];
-    /// Names of the first seven options. [`Self::ALL_NAMES`] has all.
-    pub const NAMES: [&str; 7] = ["control", "value", "label", "caption", "lanes", "view", "app"];
 
     /// Sets an option by its name.
     ///
@@ -43,7 +41,7 @@ impl Options {
     /// If there is no such option.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let Self { control, value: start, label, caption, lanes, view, app, listing, number, logs } = self;
-        let names = Self::ALL_NAMES.iter().copied();
+        let names = Self::NAMES.iter().copied();
         let mut options =
             names.clone().zip([control, start, label, caption, lanes, view, app, listing, number, logs]);
         let unknown = || with_hint(format!("unknown option `{name}`"), hint(name, names));

@@ -17,7 +17,8 @@ const SAMPLES: usize = 200;
 /// A search for the changes of the outcome.
 pub(crate) struct Changes {
     stage: Stage,
-    has_gaps: bool,
+    /// True if the search has ended at its budget, before it had examined the whole range.
+    pub(crate) has_gaps: bool,
 }
 
 enum Stage {
@@ -65,11 +66,6 @@ impl Changes {
             Values::Choice(_) => Stage::None,
         };
         Ok(Self { stage, has_gaps: false })
-    }
-
-    /// Returns true if the search has ended at its budget, before it had examined the whole range.
-    pub(crate) fn has_gaps(&self) -> bool {
-        self.has_gaps
     }
 
     /// Runs one simulation. At the end, returns the values on both sides of each change.

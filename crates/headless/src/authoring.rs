@@ -30,7 +30,7 @@ pub fn draw_block(
         block.source = file;
     }
     let files = if includes_files { Files::Inline } else { Files::Loaded };
-    let Drawn { html, warnings, .. } = block.draw(app, &files)?;
+    let Drawn { html, warnings } = block.draw(app, &files)?;
     Ok(answer(&html, &warnings))
 }
 
@@ -45,7 +45,7 @@ pub fn draw_document(document: &str, options: &str, is_svg: bool) -> Result<Stri
     if is_svg {
         return Ok(answer(&request.svg()?, &[]));
     }
-    let Drawn { html, warnings, .. } = request.draw()?;
+    let Drawn { html, warnings } = request.draw()?;
     Ok(answer(&html, &warnings))
 }
 
@@ -53,7 +53,7 @@ pub fn draw_document(document: &str, options: &str, is_svg: bool) -> Result<Stri
 /// files that all figures share.
 #[wasm_bindgen]
 pub fn describe_figures() -> String {
-    json!({ "options": figure::Options::ALL_NAMES, "files": FILES }).to_string()
+    json!({ "options": figure::Options::NAMES, "files": FILES }).to_string()
 }
 
 /// Returns the text of a document without its comments.

@@ -3,14 +3,12 @@
 use explore::LockTable;
 use serde_json::Value;
 
+use crate::options::{changed, known_options};
 use crate::problems::{VariantProblems, problem};
-use crate::searches::{changed, known_options};
-
-const KEYS: [&str; 5] = ["variant", "set", "seed", "locks", "fence"];
 
 /// Returns the report of `fencepost compare --json`.
 pub(crate) fn compare(document: &str, options: &str) -> Result<Value, VariantProblems> {
-    let mut options = known_options(options, &KEYS)?;
+    let mut options = known_options(options, &["locks", "fence"])?;
     let (locks, fence) = (options.remove("locks"), options.remove("fence"));
     let locks: Option<Vec<&str>> = match &locks {
         Some(locks) => locks.as_array().and_then(|names| names.iter().map(Value::as_str).collect()),
@@ -19,7 +17,7 @@ pub(crate) fn compare(document: &str, options: &str) -> Result<Value, VariantPro
     let locks = locks.ok_or_else(|| problem("options.locks", "expected a list of names"))?;
     let fence =
         fence.map(|on| on.as_bool().ok_or_else(|| problem("options.fence", "expected true or false")));
-    let document = changed(document, &Value::Object(options).to_string())?;
+    let document = changed(document, &options)?;
     let table = LockTable::new(&document, &locks, fence.transpose()?)?;
     Ok(table.report(&table.column_cells()).json())
 }

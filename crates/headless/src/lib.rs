@@ -19,7 +19,6 @@ mod tuning;
 use document::Document;
 use scenario::why::otherwise;
 use scenario::{report, simulate};
-use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 pub use crate::authoring::{
@@ -36,11 +35,11 @@ use crate::options::{Format, Options, RUN_KEYS};
 /// All problems of the document or the options, in the JSON format of [`lint`].
 #[wasm_bindgen]
 pub fn run(document: &str, options: &str) -> Result<String, String> {
-    report_of(document, options).map_err(|wrong| problems::json(&wrong).to_string())
+    Ok(report_of(document, options)?)
 }
 
 fn report_of(document: &str, options: &str) -> Result<String, problems::VariantProblems> {
-    let options = Options::read(options, &RUN_KEYS)?;
+    let options = Options::read(&options::object(options)?, &RUN_KEYS)?;
     let document = options.apply_to(Document::parse(document)?)?;
     let mut run = simulate(&document.scenario()?);
     explore::conclude(&document, &mut run);
@@ -59,7 +58,7 @@ fn report_of(document: &str, options: &str) -> Result<String, problems::VariantP
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn svg(document: &str, options: &str) -> Result<String, String> {
-    pictures::svg(document, options).map_err(|wrong| problems::json(&wrong.into()).to_string())
+    Ok(pictures::svg(document, options)?)
 }
 
 /// Returns the HTML of a figure with one control, like `fencepost figure`. `options` is a JSON object with the
@@ -69,7 +68,7 @@ pub fn svg(document: &str, options: &str) -> Result<String, String> {
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn figure(document: &str, options: &str) -> Result<String, String> {
-    pictures::figure(document, options).map_err(|wrong| problems::json(&wrong.into()).to_string())
+    Ok(pictures::figure(document, options)?)
 }
 
 /// Runs a document and each of its variants, and checks their expectations, like `fencepost check`.
@@ -78,7 +77,7 @@ pub fn figure(document: &str, options: &str) -> Result<String, String> {
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn check(document: &str) -> Result<String, String> {
-    as_text(check::check(document))
+    Ok(check::check(document)?.to_string())
 }
 
 /// Finds the outcome for every value of a duration, like `fencepost odds --json`. `vary` is a JSON
@@ -89,7 +88,7 @@ pub fn check(document: &str) -> Result<String, String> {
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn odds(document: &str, vary: &str, options: &str) -> Result<String, String> {
-    as_text(searches::odds(document, vary, options))
+    Ok(searches::odds(document, vary, options)?.to_string())
 }
 
 /// Lists the changes that repair a scenario, like `fencepost fix --json`. The arguments are
@@ -99,7 +98,7 @@ pub fn odds(document: &str, vary: &str, options: &str) -> Result<String, String>
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn fix(document: &str, vary: &str, options: &str) -> Result<String, String> {
-    as_text(searches::fix(document, vary, options))
+    Ok(searches::fix(document, vary, options)?.to_string())
 }
 
 /// Searches for faults that do harm, like `fencepost search --json`. `options` is a JSON object with the
@@ -109,7 +108,7 @@ pub fn fix(document: &str, vary: &str, options: &str) -> Result<String, String> 
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn search(document: &str, options: &str) -> Result<String, String> {
-    as_text(searches::search(document, options))
+    Ok(searches::search(document, options)?.to_string())
 }
 
 /// Computes the data sheet of a document's settings, like `fencepost tolerances --json`. `options` is as in [`odds`].
@@ -118,7 +117,7 @@ pub fn search(document: &str, options: &str) -> Result<String, String> {
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn tolerances(document: &str, options: &str) -> Result<String, String> {
-    as_text(tuning::tolerances(document, options))
+    Ok(tuning::tolerances(document, options)?.to_string())
 }
 
 /// Finds settings that meet goals, like `fencepost tune --json`. `goals` is a JSON object with the optional keys
@@ -128,7 +127,7 @@ pub fn tolerances(document: &str, options: &str) -> Result<String, String> {
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn tune(document: &str, goals: &str, options: &str) -> Result<String, String> {
-    as_text(tuning::tune(document, goals, options))
+    Ok(tuning::tune(document, goals, options)?.to_string())
 }
 
 /// Computes a table of locks against faults, like `fencepost compare --json`. `options` is a JSON object with the
@@ -138,14 +137,7 @@ pub fn tune(document: &str, goals: &str, options: &str) -> Result<String, String
 /// As in [`run`].
 #[wasm_bindgen]
 pub fn compare(document: &str, options: &str) -> Result<String, String> {
-    as_text(compare::compare(document, options))
-}
-
-fn as_text(result: Result<Value, problems::VariantProblems>) -> Result<String, String> {
-    match result {
-        Ok(value) => Ok(value.to_string()),
-        Err(wrong) => Err(problems::json(&wrong).to_string()),
-    }
+    Ok(compare::compare(document, options)?.to_string())
 }
 
 /// Judges a document and its variants, like `fencepost lint --json`.

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::problems::{self, problem};
+use crate::problems::{VariantProblems, problem};
 
 /// A reader of logs and settings, like `fencepost import --json`.
 #[wasm_bindgen]
@@ -41,5 +41,5 @@ impl LogReader {
 }
 
 fn as_problems(error: &import::Error) -> String {
-    problems::json(&problem("inputs", error.to_string()).into()).to_string()
+    VariantProblems::from(problem("inputs", error.to_string())).into()
 }

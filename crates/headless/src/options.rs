@@ -1,7 +1,6 @@
 //! Options of a run.
 
-use document::Document;
-use document::{self, Problem, Problems, hint, limits};
+use document::{Document, Problem, Problems, hint, limits};
 use serde_json::{Map, Value};
 
 /// Format of the report.
@@ -25,21 +24,21 @@ pub(crate) struct Options {
     pub(crate) trace: bool,
 }
 
+/// Options that change the document.
+pub(crate) const CHANGES: [&str; 3] = ["variant", "set", "seed"];
 /// Options of `run`.
 pub(crate) const RUN_KEYS: [&str; 5] = ["variant", "set", "seed", "format", "trace"];
 
 impl Options {
     /// Reads a JSON object with these optional keys. Reports all invalid keys.
-    pub(crate) fn read(text: &str, keys: &[&str]) -> Result<Self, Problems> {
-        let object: Map<String, Value> = serde_json::from_str(text)
-            .map_err(|error| problem("", format!("expected a JSON object: {error}"), None))?;
+    pub(crate) fn read(object: &Map<String, Value>, keys: &[&str]) -> Result<Self, Problems> {
         let mut options =
             Self { variant: None, set: Vec::new(), seed: None, format: Format::Json, trace: false };
         let mut problems = Vec::new();
-        for (key, value) in &object {
+        for (key, value) in object {
             let option = match keys.contains(&key.as_str()) {
                 true => options.read_option(key, value),
-                false => Err(problem(key, "unknown option", hint(key, keys.iter().copied()))),
+                false => Err(unknown(key, keys)),
             };
             problems.extend(option.err());
         }
@@ -92,6 +91,31 @@ impl Options {
         }
         Ok(document)
     }
+}
+
+/// Parses the options of a function.
+pub(crate) fn object(text: &str) -> Result<Map<String, Value>, Problem> {
+    serde_json::from_str(text).map_err(|error| problem("", format!("expected a JSON object: {error}"), None))
+}
+
+/// Parses options that have only these keys, besides the [`CHANGES`].
+pub(crate) fn known_options(text: &str, own: &[&str]) -> Result<Map<String, Value>, Problem> {
+    let (options, keys) = (object(text)?, [&CHANGES, own].concat());
+    match options.keys().find(|key| !keys.contains(&key.as_str())) {
+        Some(key) => Err(Problem { path: format!("options.{key}"), ..unknown(key, &keys) }),
+        None => Ok(options),
+    }
+}
+
+/// Returns a valid document with the [`CHANGES`] applied.
+pub(crate) fn changed(document: &str, options: &Map<String, Value>) -> Result<Document, Problems> {
+    let document = Options::read(options, &CHANGES)?.apply_to(Document::parse(document)?)?;
+    document.scenario()?;
+    Ok(document)
+}
+
+fn unknown(key: &str, keys: &[&str]) -> Problem {
+    problem(key, "unknown option", hint(key, keys.iter().copied()))
 }
 
 /// Formats a value as in `--set PATH=VALUE`.

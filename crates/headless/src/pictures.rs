@@ -8,10 +8,8 @@ use serde_json::{Map, Value};
 use timeline::Frame;
 use timeline::svg::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN, animated_svg, framed_svg, with_link};
 
-use crate::options::{Options, problem};
-
-/// Options that change the document.
-const CHANGES: [&str; 3] = ["variant", "set", "seed"];
+use crate::options::{CHANGES, Options, object, problem};
+use crate::problems::VariantProblems;
 
 /// The options of one function, besides those that change the document.
 struct Own(Map<String, Value>);
@@ -19,11 +17,9 @@ struct Own(Map<String, Value>);
 impl Own {
     /// Returns the document with its changes, a link to it, and the options with these names.
     fn read(document: &str, options: &str, names: &[&str]) -> Result<(Document, Link, Self), Problems> {
-        let all: Map<String, Value> = serde_json::from_str(options)
-            .map_err(|error| problem("", format!("expected a JSON object: {error}"), None))?;
         let (own, others): (Map<_, _>, Map<_, _>) =
-            all.into_iter().partition(|(name, _)| names.contains(&name.as_str()));
-        let changes = Options::read(&Value::Object(others).to_string(), &[&CHANGES, names].concat())?;
+            object(options)?.into_iter().partition(|(name, _)| names.contains(&name.as_str()));
+        let changes = Options::read(&others, &[&CHANGES, names].concat())?;
         let document = changes.apply_to(Document::parse(document)?)?;
         let link = Link::to_document(&document, changes.variant.as_deref());
         Ok((document, link, Self(own)))
@@ -43,7 +39,7 @@ impl Own {
     }
 }
 
-pub(crate) fn svg(document: &str, options: &str) -> Result<String, Problems> {
+pub(crate) fn svg(document: &str, options: &str) -> Result<String, VariantProblems> {
     let (document, link, own) = Own::read(document, options, &["theme", "width", "detail", "animated"])?;
     let themes = [("light", Theme::Light), ("dark", Theme::Dark), ("both", Theme::Both)];
     let theme =
@@ -69,7 +65,7 @@ pub(crate) fn svg(document: &str, options: &str) -> Result<String, Problems> {
     Ok(with_link(&draw(&run, &picture, &frame), &link.fragment()))
 }
 
-pub(crate) fn figure(document: &str, options: &str) -> Result<String, Problems> {
+pub(crate) fn figure(document: &str, options: &str) -> Result<String, VariantProblems> {
     let drawn = FigureRequest::read(document, options)?.draw();
     Ok(drawn.map_err(invalid)?.html)
 }
@@ -85,10 +81,10 @@ pub(crate) struct FigureRequest {
 impl FigureRequest {
     pub(crate) fn read(document: &str, options: &str) -> Result<Self, Problems> {
         let (document, link, own) =
-            Own::read(document, options, &[figure::Options::ALL_NAMES, &["frames", "files"]].concat())?;
+            Own::read(document, options, &[figure::Options::NAMES, &["frames", "files"]].concat())?;
         document.scenario()?;
         let mut options = figure::Options::default();
-        for name in figure::Options::ALL_NAMES {
+        for name in figure::Options::NAMES {
             let value = if *name == "logs" {
                 own.get(name, "true or false", Value::as_bool)?.map(|is_on| is_on.to_string())
             } else {

@@ -19,14 +19,16 @@ impl From<Problem> for VariantProblems {
     }
 }
 
-/// Returns an array with an object for each problem.
-pub(crate) fn json(problems: &VariantProblems) -> Value {
-    let object = |(variant, problem): &(Option<String>, Problem)| {
-        let Problem { path, line, message, hint } = problem;
-        let path = Some(path).filter(|path| !path.is_empty());
-        json!({ "variant": variant, "path": path, "line": line, "message": message, "hint": hint })
-    };
-    problems.0.iter().map(object).collect()
+/// A JSON array with an object for each problem, which is the error of an exported function.
+impl From<VariantProblems> for String {
+    fn from(problems: VariantProblems) -> Self {
+        let object = |(variant, problem): &(Option<String>, Problem)| {
+            let Problem { path, line, message, hint } = problem;
+            let path = Some(path).filter(|path| !path.is_empty());
+            json!({ "variant": variant, "path": path, "line": line, "message": message, "hint": hint })
+        };
+        problems.0.iter().map(object).collect::<Value>().to_string()
+    }
 }
 
 /// Returns a problem without a line and a hint.

@@ -1,24 +1,20 @@
 //! Searches over many runs of a document.
 
 use document::model::FaultKind;
-use document::{Document, Path, Problem, hint};
+use document::{Path, Problem, hint};
 use explore::{FixSearch, OddsSearch, SearchOptions, Vary, report};
 use scenario::link::Link;
 use serde_json::{Map, Value};
 
-use crate::options::Options;
+use crate::options::{changed, known_options, object};
 use crate::problems::{VariantProblems, problem};
 
-/// Options that change the document.
-const KEYS: [&str; 3] = ["variant", "set", "seed"];
-/// Options of [`search`].
-const SEARCH_KEYS: [&str; 6] = ["variant", "set", "seed", "faults", "kinds", "budget"];
 const FAULTS_MAX: u64 = SearchOptions::FAULTS_MAX;
 
 /// Returns the report of `fencepost odds --json`. `vary` is a JSON object with one or two paths and
 /// ranges.
 pub(crate) fn odds(document: &str, vary: &str, options: &str) -> Result<Value, VariantProblems> {
-    let document = changed(document, options)?;
+    let document = changed(document, &object(options)?)?;
     let vary = ranges(vary)?;
     let (first, second) = match vary.as_slice() {
         [first] => (first, None),
@@ -33,7 +29,7 @@ pub(crate) fn odds(document: &str, vary: &str, options: &str) -> Result<Value, V
 /// Returns the report of `fencepost fix --json`. `vary` is a JSON object with a path and a range, or an
 /// empty one.
 pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, VariantProblems> {
-    let document = changed(document, options)?;
+    let document = changed(document, &object(options)?)?;
     let vary = ranges(vary)?;
     let search = match vary.as_slice() {
         [] => FixSearch::of(&document)?,
@@ -49,38 +45,20 @@ pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, Va
     Ok(json)
 }
 
-/// Reads a JSON object of options that has only these keys.
-pub(crate) fn known_options(options: &str, keys: &[&'static str]) -> Result<Map<String, Value>, Problem> {
-    let options: Map<String, Value> = serde_json::from_str(options)
-        .map_err(|error| problem("options", format!("expected a JSON object: {error}")))?;
-    if let Some(key) = options.keys().find(|key| !keys.contains(&key.as_str())) {
-        let hint = hint(key, keys.iter().copied());
-        return Err(Problem { hint, ..problem(&format!("options.{key}"), "unknown option") });
-    }
-    Ok(options)
-}
-
 /// Returns the report of `fencepost search --json`.
 pub(crate) fn search(document: &str, options: &str) -> Result<Value, VariantProblems> {
-    let mut options = known_options(options, &SEARCH_KEYS)?;
+    let mut options = known_options(options, &["faults", "kinds", "budget"])?;
     let bounds = bounds(&mut options)?;
-    let variant = options.get("variant").and_then(Value::as_str).map(str::to_owned);
-    let document = changed(document, &Value::Object(options).to_string())?;
+    let variant = options.get("variant").and_then(Value::as_str);
+    let document = changed(document, &options)?;
     let mut search = bounds.start(&document)?;
     while !search.advance(u64::MAX) {}
     let answer = search.answer();
     let link = answer.result.found.as_ref().map(|found| {
         let fault = found.faults.first().map(String::as_str);
-        format!("#{}", Link::to_run(&found.document, variant.as_deref(), fault).fragment())
+        format!("#{}", Link::to_run(&found.document, variant, fault).fragment())
     });
     Ok(report::search_answer_json(&answer, link.as_deref()))
-}
-
-/// Returns a valid document with the options applied.
-pub(crate) fn changed(document: &str, options: &str) -> Result<Document, VariantProblems> {
-    let document = Options::read(options, &KEYS)?.apply_to(Document::parse(document)?)?;
-    document.scenario()?;
-    Ok(document)
 }
 
 /// Takes the bounds of a search out of the options.

@@ -4,17 +4,17 @@ use document::{Problem, hint};
 use explore::{Goals, Tolerances, TuneSearch};
 use serde_json::{Map, Value};
 
+use crate::options::{changed, object};
 use crate::problems::{VariantProblems, problem};
-use crate::searches::changed;
 
 /// Returns the report of `fencepost tolerances --json`.
 pub(crate) fn tolerances(document: &str, options: &str) -> Result<Value, VariantProblems> {
-    Ok(Tolerances::of(&changed(document, options)?)?.json())
+    Ok(Tolerances::of(&changed(document, &object(options)?)?)?.json())
 }
 
 /// Returns the report of `fencepost tune --json`.
 pub(crate) fn tune(document: &str, goals: &str, options: &str) -> Result<Value, VariantProblems> {
-    let mut search = TuneSearch::new(&changed(document, options)?, &read_goals(goals)?)?;
+    let mut search = TuneSearch::new(&changed(document, &object(options)?)?, &read_goals(goals)?)?;
     search.advance(u64::MAX);
     Ok(search.result().ok_or_else(|| problem("lock", "the scenario has no tolerances"))?.json())
 }
