@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::Read as _;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, anyhow, bail};
@@ -37,7 +37,7 @@ pub(crate) fn problems_error(name: &str, problems: &Problems) -> anyhow::Error {
 /// Loads the scenario that an argument names.
 fn load_one(argument: &str) -> Result<NamedDocument> {
     if argument == "-" {
-        return from_stdin();
+        return read_from("standard input".to_owned(), Ok(io::stdin().lock()));
     }
     if let Some(story) = scenario::story(argument) {
         return NamedDocument::read(argument.to_owned(), story.text);
@@ -157,6 +157,10 @@ fn content(path: &Path) -> Content {
     if is_scenario { Content::Scenario(document) } else { Content::NotAScenario }
 }
 
+fn is_document(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "toml" || extension == "json")
+}
+
 /// Returns true if a file is valid JSON, but not an object.
 fn is_json_without_keys(path: &Path) -> bool {
     let json = fs::read(path)
@@ -165,25 +169,15 @@ fn is_json_without_keys(path: &Path) -> bool {
     json.is_some_and(|json| !json.is_object())
 }
 
-fn from_stdin() -> Result<NamedDocument> {
-    let mut bytes = Vec::new();
-    std::io::stdin()
-        .lock()
-        .take(limits::FILE_BYTES_MAX as u64 + 1)
-        .read_to_end(&mut bytes)
-        .map_err(|error| anyhow!("cannot read standard input: {error}"))?;
-    parse_bytes("standard input".to_owned(), &bytes)
+fn from_file(path: &Path) -> Result<NamedDocument> {
+    read_from(path.display().to_string(), fs::File::open(path))
 }
 
-fn from_file(path: &Path) -> Result<NamedDocument> {
-    let name = path.display().to_string();
-    let open = || -> std::io::Result<Vec<u8>> {
-        let mut bytes = Vec::new();
-        // One byte more than the limit is enough to reject the file.
-        fs::File::open(path)?.take(limits::FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
-        Ok(bytes)
-    };
-    let bytes = open().map_err(|error| anyhow!("cannot read {name}: {error}"))?;
+fn read_from(name: String, input: io::Result<impl io::Read>) -> Result<NamedDocument> {
+    let mut bytes = Vec::new();
+    // One byte more than the limit is enough to reject the input.
+    let read = input.and_then(|input| input.take(limits::FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes));
+    read.map_err(|error| anyhow!("cannot read {name}: {error}"))?;
     parse_bytes(name, &bytes)
 }
 
@@ -222,7 +216,7 @@ fn parse_document(name: String, bytes: &[u8]) -> Result<NamedDocument> {
 /// directories read so far, because symbolic links can lead to a directory twice or form a cycle.
 fn collect(directory: &Path, seen: &mut BTreeSet<PathBuf>, candidates: &mut Vec<Candidate>) {
     let entries = fs::canonicalize(directory).and_then(|real| match seen.insert(real) {
-        true => fs::read_dir(directory)?.collect::<std::io::Result<Vec<_>>>(),
+        true => fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>(),
         false => Ok(Vec::new()),
     });
     let mut entries = match entries {
@@ -238,7 +232,7 @@ fn collect(directory: &Path, seen: &mut BTreeSet<PathBuf>, candidates: &mut Vec<
     for path in entries.iter().map(fs::DirEntry::path) {
         if path.is_dir() {
             collect(&path, seen, candidates);
-        } else if path.extension().is_some_and(|extension| extension == "toml" || extension == "json") {
+        } else if is_document(&path) {
             candidates.push(Candidate { name: path.display().to_string(), content: content(&path) });
         }
     }
@@ -261,9 +255,7 @@ fn nearby_documents(path: &Path) -> Vec<String> {
     let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     let Ok(entries) = fs::read_dir(directory.unwrap_or(Path::new("."))) else { return Vec::new() };
     let names = entries.flatten().map(|entry| entry.file_name());
-    let documents = names.filter(|name| {
-        Path::new(name).extension().is_some_and(|extension| extension == "toml" || extension == "json")
-    });
+    let documents = names.filter(|name| is_document(Path::new(name)));
     let mut names: Vec<String> = documents
         .map(|name| directory.map_or_else(|| PathBuf::from(&name), |directory| directory.join(&name)))
         .map(|path| path.display().to_string())

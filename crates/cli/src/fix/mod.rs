@@ -13,7 +13,7 @@ use scenario::code::code_of_remedies;
 use scenario::listing;
 
 use crate::CommandOutcome;
-use crate::all_cores::finish;
+use crate::all_cores::finish_round;
 use crate::args::{FixArgs, ListFormat};
 use crate::output::{Styled, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
@@ -62,7 +62,7 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
 }
 
 fn finished(mut search: FixSearch) -> Result<FixSearch> {
-    while !search.parts().is_empty() && finish(search.parts())? {}
+    while finish_round(search.parts())? {}
     Ok(search)
 }
 
