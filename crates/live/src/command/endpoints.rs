@@ -1,6 +1,6 @@
 //! The running servers that the arguments name.
 
-use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use document::model::Scenario;
 use document::{Document, FaultKey, Path, Value};
 
@@ -60,7 +60,7 @@ pub(super) fn add(
         if if is_node { has_locks } else { &setup.database }.is_some() {
             tell(format!("Fault {fault} is skipped: it affects a server that --endpoint names"));
             let path = Path::fault(fault, FaultKey::ENABLED);
-            document.set_value(&path, Value::Boolean(false)).map_err(|problem| anyhow!("{problem}"))?;
+            document.set_value(&path, Value::Boolean(false))?;
         }
     }
     Ok(())

@@ -6,7 +6,7 @@ use std::io::Read as _;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use document::lint::Rule;
-use document::model::{At, Fault, Scenario};
+use document::model::{At, Fault};
 use document::{Document, Dur, LockKey, Path, Problem, Problems, Value, WorkerKey, hint};
 
 use super::args::Args;
@@ -56,10 +56,10 @@ pub(crate) fn load(args: &Args) -> Result<(Document, Setup)> {
     }
     // A new run replaces an earlier recording.
     if document.at("recording").is_some() {
-        document.remove("recording").map_err(|problem| anyhow!("{problem}"))?;
+        document.remove("recording")?;
     }
     let setup = Setup { had_faults, ..setup(args, &mut document)? };
-    let checked = scenario(&document)?;
+    let checked = document.scenario()?;
     let found = obstacles(&checked);
     ensure!(found.is_empty(), "{name} cannot run on real servers\n  {}", found.join("\n  "));
     // Such a run shows little.
@@ -91,12 +91,8 @@ pub(super) fn end_at(document: &mut Document, until: Dur) -> Result<(), Problem>
     document.set_value("duration", Value::String(until.to_string()))
 }
 
-pub(crate) fn scenario(document: &Document) -> Result<Scenario> {
-    document.scenario().map_err(|problems| anyhow!("{problems}"))
-}
-
 fn setup(args: &Args, document: &mut Document) -> Result<Setup> {
-    let known = scenario(document)?;
+    let known = document.scenario()?;
     let mut commands = BTreeMap::new();
     for worker in &args.worker {
         let (name, command) =

@@ -30,6 +30,6 @@ pub(crate) async fn live() -> Result<ExitCode> {
     };
     let (document, setup) = load::load(&args)?;
     let files = report::output_files(&args, &document)?;
-    let recorded = crate::run::run(&document, &load::scenario(&document)?, &setup).await?;
+    let recorded = crate::run::run(&document, &document.scenario()?, &setup).await?;
     report::report(document, recorded, setup.had_faults, &files).map(ExitCode::from)
 }

@@ -47,9 +47,9 @@ pub(super) fn report(
     if let Some(at) = interrupted_at {
         let at = Dur(Span::from_micros(at));
         tell(format!("Interrupted at {at}"));
-        load::end_at(&mut document, at).map_err(|problem| anyhow!("{problem}"))?;
+        load::end_at(&mut document, at)?;
     }
-    let scenario = load::scenario(&document)?;
+    let scenario = document.scenario()?;
     let mut recording = Recording { on, inconclusive: Vec::new(), events: lines(&entries, &context) };
     let read = |recording: &Recording| Run::recorded(&scenario, recording).map_err(|why| anyhow!("{why}"));
     let (simulated, unjudged) = (simulate(&scenario).explained(), read(&recording)?);
@@ -95,7 +95,7 @@ fn add_recording(document: &mut Document, recording: Recording) -> Result<()> {
     for (key, value) in
         [("on", Value::String(on))].into_iter().chain(reasons).chain([("events", list(events))])
     {
-        document.set_value(&format!("recording.{key}"), value).map_err(|problem| anyhow!("{problem}"))?;
+        document.set_value(&format!("recording.{key}"), value)?;
     }
     Ok(())
 }

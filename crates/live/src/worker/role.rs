@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use actors::Actor;
 use actors::types::{Disk, Msg, Note, SimTypes, Timer};
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result};
 use document::Document;
 use kernel::{Effect, Effects, Input, Machine as _, Mono, ProcessId, Rng, SimTime, StartReason, Stream};
 use scenario::Topology;
@@ -70,9 +70,7 @@ pub(crate) async fn run() -> Result<()> {
     let mut line = String::new();
     input.read_line(&mut line).await?;
     let role: Role = serde_json::from_str(&line).context("only `fencepost-live` itself uses this command")?;
-    let scenario = Document::parse(&role.document)
-        .and_then(|document| document.scenario())
-        .map_err(|problems| anyhow!("{problems}"))?;
+    let scenario = Document::parse(&role.document)?.scenario()?;
     let (topology, plan) = scenario::topology::plan(&scenario);
     let addresses = role.locks.servers.values().chain(role.databases.values());
     addresses.filter_map(|address| address.password.as_deref()).for_each(secrets::add);
@@ -115,35 +113,32 @@ impl Process {
         let (arrivals, mut arrived) = mpsc::unbounded_channel();
         let mut terminate = signal(SignalKind::terminate())?;
         self.clock.wait_for_start().await;
-        self.handle(&Next::Boot, &arrivals);
+        self.handle(Input::Boot, &arrivals);
         loop {
             // After a pause, the timers that have passed fire first, in their order.
             let now = self.clock.now().mono;
             if let Some(timer) = self.timers.take_due(now) {
-                self.handle(&Next::Timer(timer), &arrivals);
+                self.handle(Input::Timer(timer), &arrivals);
                 continue;
             }
             let due = self.timers.0.first().map_or(Duration::from_secs(3_600), |(due, _)| {
                 Duration::from_micros(due.since(now).as_micros())
             });
-            let next = tokio::select! {
-                arrival = arrived.recv() => arrival.map(Next::Arrival),
-                _ = terminate.recv() => {
-                    let command = Arrival::Message { from: ProcessId::NONE, msg: Msg::Terminate };
-                    Some(Next::Arrival(command))
-                }
+            let arrival = tokio::select! {
+                arrival = arrived.recv() => arrival,
+                _ = terminate.recv() => Some(Arrival::Message { from: ProcessId::NONE, msg: Msg::Terminate }),
                 () = tokio::time::sleep(due) => None,
             };
-            if let Some(next) = next {
-                self.notice_holder(&next);
-                self.handle(&next, &arrivals);
+            if let Some(arrival) = arrival {
+                self.notice_holder(&arrival);
+                self.handle(input_of(&arrival), &arrivals);
             }
         }
     }
 
     /// Records the first answer of each wait that another process holds the lock.
-    fn notice_holder(&mut self, next: &Next) {
-        if let Next::Arrival(Arrival::Message { msg: Msg::Lock(msg), .. }) = next
+    fn notice_holder(&mut self, arrival: &Arrival) {
+        if let Arrival::Message { msg: Msg::Lock(msg), .. } = arrival
             && msg.is_taken()
             && std::mem::take(&mut self.wants_lock)
         {
@@ -153,10 +148,10 @@ impl Process {
     }
 
     /// Gives an input to the machine, and carries out what it requests.
-    fn handle(&mut self, next: &Next, arrivals: &UnboundedSender<Arrival>) {
+    fn handle(&mut self, input: Input<'_, SimTypes>, arrivals: &UnboundedSender<Arrival>) {
         let now = self.clock.now();
         let mut effects = Effects::default();
-        self.machine.on(next.input(), now, &mut effects);
+        self.machine.on(input, now, &mut effects);
         for effect in effects.0 {
             match effect {
                 Effect::Note(note) => {
@@ -209,21 +204,10 @@ async fn send(
     }
 }
 
-/// Next input of the machine.
-enum Next {
-    Boot,
-    Timer(Timer),
-    Arrival(Arrival),
-}
-
-impl Next {
-    fn input(&self) -> Input<'_, SimTypes> {
-        match self {
-            Self::Boot => Input::Boot,
-            Self::Timer(timer) => Input::Timer(*timer),
-            Self::Arrival(Arrival::Message { from, msg }) => Input::Message { from: *from, msg },
-            Self::Arrival(Arrival::Refused { to, msg }) => Input::Refused { to: *to, msg },
-            Self::Arrival(Arrival::Closed { peer, number }) => Input::Closed { peer: *peer, number: *number },
-        }
+fn input_of(arrival: &Arrival) -> Input<'_, SimTypes> {
+    match arrival {
+        Arrival::Message { from, msg } => Input::Message { from: *from, msg },
+        Arrival::Refused { to, msg } => Input::Refused { to: *to, msg },
+        Arrival::Closed { peer, number } => Input::Closed { peer: *peer, number: *number },
     }
 }

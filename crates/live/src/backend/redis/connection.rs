@@ -41,26 +41,14 @@ impl Connection {
     }
 
     pub(super) async fn run(&self, script: &str, keys: &[String], arguments: &[String]) -> Result<i64> {
-        let script = Script::new(script);
-        let mut call = script.prepare_invoke();
-        for key in keys {
-            call.key(key);
-        }
-        for argument in arguments {
-            call.arg(argument);
-        }
         let mut connection = self.get().await?;
-        let result = call.invoke_async(&mut connection).await;
+        let result = Script::new(script).key(keys).arg(arguments).invoke_async(&mut connection).await;
         self.closes_after(result).await
     }
 
     pub(super) async fn ask<T: redis::FromRedisValue>(&self, command: &[&str]) -> Result<T> {
-        let mut call = redis::Cmd::new();
-        for word in command {
-            call.arg(*word);
-        }
         let mut connection = self.get().await?;
-        let result = call.query_async(&mut connection).await;
+        let result = redis::Cmd::new().arg(command).query_async(&mut connection).await;
         self.closes_after(result).await
     }
 
