@@ -190,7 +190,7 @@ fn Page(room: Room) -> impl IntoView {
             </div>
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>
-                <Timeline main=true />
+                <Timeline />
                 <NowInPlaceOfTimeline />
             </div>
             <Only when=move || playground.is_judged.get() && !compare.is_open()><AttackBands /></Only>

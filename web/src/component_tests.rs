@@ -11,7 +11,6 @@ use leptos::prelude::*;
 use leptos::task::tick;
 use scenario::link::Link;
 use wasm_bindgen::{JsCast as _, JsValue};
-use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 
@@ -78,7 +77,7 @@ impl Mounted {
         }
         // Leptos sets the value of a field only after the effects.
         let next_task = Promise::new(&mut |resolve, _| after(0, move || _ = resolve.call0(&JsValue::NULL)));
-        JsFuture::from(next_task).await.expect("the timer fires");
+        next_task.await.expect("the timer fires");
     }
 }
 

@@ -65,7 +65,8 @@ pub(crate) fn in_field(event: &ev::KeyboardEvent) -> bool {
     is_within(event, "input:not([type=range], [type=checkbox], [type=radio]), textarea, [contenteditable]")
 }
 
-fn is_within(event: &ev::KeyboardEvent, selector: &str) -> bool {
+/// Returns true if the target of an event, or an element around it, matches a selector.
+pub(super) fn is_within(event: &web_sys::Event, selector: &str) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<web_sys::Element>().ok())

@@ -4,8 +4,9 @@ use js_sys::{Function, Reflect};
 use leptos::ev;
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::{Element, Event, FileList};
+use web_sys::{Event, FileList};
 
+use crate::browser::keys::is_within;
 use crate::state::importer::Importer;
 
 /// Elements that take text themselves.
@@ -15,7 +16,7 @@ const FIELDS: &str =
 /// Passes on everything that is pasted or dropped outside a field, and files that are dropped anywhere.
 pub(crate) fn listen(importer: Importer) {
     let _ = window_event_listener(ev::paste, move |event| {
-        if !is_in_field(&event) {
+        if !is_within(&event, FIELDS) {
             take(importer, &event, "clipboardData");
         }
     });
@@ -24,7 +25,7 @@ pub(crate) fn listen(importer: Importer) {
     let _ = window_event_listener(ev::dragstart, move |_| is_own.set_value(true));
     let _ = window_event_listener(ev::dragend, move |_| is_own.set_value(false));
     let _ = window_event_listener(ev::dragover, move |event| {
-        if !is_own.get_value() && !is_in_field(&event) {
+        if !is_own.get_value() && !is_within(&event, FIELDS) {
             event.prevent_default();
         }
     });
@@ -50,15 +51,10 @@ fn take(importer: Importer, event: &Event, key: &str) {
     };
     if let Some(files) = files {
         importer.read_files(&files);
-    } else if let Some(text) = text().filter(|text| !text.trim().is_empty() && !is_in_field(event)) {
+    } else if let Some(text) = text().filter(|text| !text.trim().is_empty() && !is_within(event, FIELDS)) {
         importer.read_text(&text);
     } else {
         return;
     }
     event.prevent_default();
-}
-
-fn is_in_field(event: &Event) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    target.is_some_and(|element| element.closest(FIELDS).ok().flatten().is_some())
 }

@@ -113,7 +113,7 @@ pub(super) fn figure(
             <Rejection />
             <Only when=move || shows_palette.get()><FigurePalette /></Only>
             <div class="figure-pictures" node_ref=pictures>
-                <div class="figure-timeline"><Timeline main=true /></div>
+                <div class="figure-timeline"><Timeline /></div>
                 <Only when=move || shows_logs.get()><Logs /></Only>
                 <Only when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>

@@ -1,10 +1,9 @@
 //! Real code for the lock service and the stores, with the names and durations of the document.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
+use crate::panels::export;
 use crate::state::session::Session;
-use crate::ui::download::copied;
 
 #[component]
 pub(super) fn Code() -> impl IntoView {
@@ -15,13 +14,7 @@ pub(super) fn Code() -> impl IntoView {
     });
     let file = move |(file, text): (&'static str, String)| {
         let code = text.clone();
-        let copy = move |_| {
-            let code = code.clone();
-            spawn_local(async move {
-                let said = if copied(&code).await { "Code copied." } else { "The browser blocked copying." };
-                session.notice.set(Some(said.to_string()));
-            });
-        };
+        let copy = move |_| export::copy(session, code.clone(), "Code");
         view! {
             <div class="panel-head code-head">
                 <h2>{file}</h2>

@@ -150,7 +150,7 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
                 </div>
             </div>
             <div class="compared-run" hidden=move || !has_run()>
-                <leptos::context::Provider value=ctx><Timeline main=false /></leptos::context::Provider>
+                <leptos::context::Provider value=ctx><Timeline /></leptos::context::Provider>
                 <button type="button" class="link" id="parting" on:click=go>{difference}</button>
             </div>
         </section>

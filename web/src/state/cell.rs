@@ -52,9 +52,9 @@ pub(crate) struct ShownCell {
 #[derive(Clone, Copy)]
 pub(crate) struct RunOnScreen {
     pub(crate) session: Session,
-    zoom: Zoom,
-    compare: Compare,
-    tabs: OpenTab,
+    pub(crate) zoom: Zoom,
+    pub(crate) compare: Compare,
+    pub(crate) tabs: OpenTab,
 }
 
 impl RunOnScreen {

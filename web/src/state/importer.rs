@@ -9,7 +9,6 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use scenario::link::Link;
 use timeline::svg::link_in;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, FileList, TextDecodeOptions, TextDecoder};
 
 use crate::state::sentences::in_page_words;
@@ -206,7 +205,7 @@ fn part(blob: &Blob, from: u64, length: u64) -> Option<Blob> {
 
 /// Decodes a part of a blob in UTF-8. The decoder keeps an incomplete character for the next part.
 async fn next_text(decoder: &TextDecoder, blob: &Blob, from: u64) -> Option<String> {
-    let buffer = JsFuture::from(part(blob, from, PART_BYTES)?.array_buffer()).await.ok()?;
+    let buffer = part(blob, from, PART_BYTES)?.array_buffer().await.ok()?;
     let options = TextDecodeOptions::new();
     options.set_stream(true);
     decoder.decode_with_buffer_source_and_options(&buffer.into(), &options).ok()

@@ -22,7 +22,7 @@ use crate::ui::signal::effect;
 const MIN_SIZE: f64 = 24.0;
 
 #[component]
-pub(super) fn Faults(main: bool) -> impl IntoView {
+pub(super) fn Faults() -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let ids = Memo::new(move |_| {
         ctx.run.with(|run| run.topology.faults.iter().map(|fault| fault.id.to_string()).collect::<Vec<_>>())
@@ -30,13 +30,13 @@ pub(super) fn Faults(main: bool) -> impl IntoView {
     view! {
         <div class="faults" role="group"
             aria-label="Faults: arrow keys move a fault, up and down change the size of a clock skew, Alt + left and right change the duration, Alt + up and down the lane, N moves it to the next change of the outcome">
-            <For each=move || ids.get() key=String::clone let:name><FaultSlider name main /></For>
+            <For each=move || ids.get() key=String::clone let:name><FaultSlider name /></For>
         </div>
     }
 }
 
 #[component]
-fn FaultSlider(name: String, main: bool) -> impl IntoView {
+fn FaultSlider(name: String) -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
@@ -54,12 +54,12 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
     });
     let described_by = move || {
         let is_shown = outcomes.found.read().named(&start_of(&name.read_value())).is_some();
-        (main && is_shown).then_some(DESCRIPTION)
+        (ctx.is_main && is_shown).then_some(DESCRIPTION)
     };
     let is_replaced = move || {
         let Some((new, aim)) = session.new_fault().zip(session.aim()) else { return false };
         let is_off = |fault: &Fault| fault.id() == *name.read_value() && !fault.enabled();
-        main && new.target_on(aim.lane).scenario.fault.iter().any(is_off)
+        ctx.is_main && new.target_on(aim.lane).scenario.fault.iter().any(is_off)
     };
     let is_skew = move || id().is_some_and(|id| SkewDrag::of(&ctx.run.read(), id).is_some());
     let slider = NodeRef::<html::Div>::new();

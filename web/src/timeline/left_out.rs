@@ -13,7 +13,7 @@ use crate::ui::signal::mirrored;
 
 /// The buttons over the canvas. A compared run has only markers.
 #[component]
-pub(super) fn LeftOut(main: bool) -> impl IntoView {
+pub(super) fn LeftOut() -> impl IntoView {
     let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
     // Left of the axis, or below the footer if the captions have no column.
     let place = Memo::new(move |_| {
@@ -34,7 +34,7 @@ pub(super) fn LeftOut(main: bool) -> impl IntoView {
     view! {
         // A press on a button must not start a gesture of the timeline.
         <div class="left-out" on:pointerdown=|event: PointerEvent| event.stop_propagation()>
-            {main.then(switches)}
+            {ctx.is_main.then(switches)}
             <MarkerButton nth=0 markers />
             <MarkerButton nth=1 markers />
         </div>

@@ -48,7 +48,7 @@ use crate::state::session::Session;
 use crate::state::tab::OpenTab;
 use crate::state::zoom::Zoom;
 use crate::ui::canvas::width_of;
-use crate::ui::focus::focus_in;
+use crate::ui::focus::focus_next_frame;
 use crate::ui::format::px;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{SetIfChanged as _, mirrored};
@@ -186,20 +186,12 @@ impl TimelineContext {
 
     /// Moves the focus to the slider of a fault, as soon as it exists.
     pub(crate) fn focus_fault(self, id: &str) {
-        self.focus(format!("[data-fault='{id}']"));
+        focus_next_frame(self.root, format!("[data-fault='{id}']"));
     }
 
     /// Gives the focus to the playhead, for a control that is about to disappear.
     pub(crate) fn focus_playhead(self) {
-        self.focus(".playhead-handle".to_owned());
-    }
-
-    fn focus(self, selector: String) {
-        request_animation_frame(move || {
-            if let Some(root) = self.root.try_get_untracked().flatten() {
-                focus_in(&root, &selector);
-            }
-        });
+        focus_next_frame(self.root, ".playhead-handle".to_owned());
     }
 }
 
@@ -220,13 +212,13 @@ struct Hover {
     cursor: &'static str,
 }
 
-/// The timeline of the [`TimelineContext`] in context. `main` is false for the compared run.
+/// The timeline of the [`TimelineContext`] in context.
 #[component]
-pub(crate) fn Timeline(main: bool) -> impl IntoView {
+pub(crate) fn Timeline() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
-    let (root, layout) = (ctx.root, ctx.layout);
+    let (root, layout, main) = (ctx.root, ctx.layout, ctx.is_main);
     let tabs = use_context::<OpenTab>();
     let pointer_handler = drag::PointerHandler::new(session, ctx, zoom, tabs);
     let [down, moved, up, cancel] = drag::HANDLERS.map(|handle| {
@@ -266,14 +258,14 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
             >
                 <canvas::Picture />
                 <captions::Captions />
-                <faults::Faults main />
+                <faults::Faults />
                 {main.then(|| view! { <offsets::Offsets /> })}
                 {main.then(|| view! { <outcomes::OutcomeBand /> })}
                 {main.then(|| view! { <timing_controls::TimingControls /> })}
                 {main.then(|| view! { <log_marks::LogMarks /> })}
                 {main.then(|| view! { <lesson_subject::LessonSubject /> })}
-                <playhead::Playhead main />
-                <left_out::LeftOut main />
+                <playhead::Playhead />
+                <left_out::LeftOut />
                 {main.then(|| view! { <drop::DropTarget /> })}
                 <highlight::Highlight />
                 {is_on_page.then(|| view! { <pinned_store::PinnedStore /> })}

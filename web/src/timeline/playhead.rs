@@ -13,7 +13,7 @@ use crate::ui::format::{fixed_seconds, millis, px};
 
 /// The line and its handle, which is a slider.
 #[component]
-pub(super) fn Playhead(main: bool) -> impl IntoView {
+pub(super) fn Playhead() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
@@ -55,7 +55,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
     view! {
         <div class="playhead" class:running=is_running class:resting=move || !session.shows_playhead.get() hidden=out_of_view style:transform=move || format!("translateX({})", x())>
             <div
-                id=main.then_some("playhead")
+                id=ctx.is_main.then_some("playhead")
                 class="playhead-handle"
                 style:transform=shift
                 role="slider"

@@ -2,12 +2,12 @@
 
 use scenario::Run;
 use timeline::{Captions, Frame, Layout, Options, Scene, paint};
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+use web_sys::HtmlCanvasElement;
 
+use crate::ui::canvas::context_2d;
 use crate::ui::canvas_pen::CanvasPen;
 use crate::ui::palette::Palette;
 use leptos::prelude::window;
-use wasm_bindgen::JsCast as _;
 
 /// Width divided by height.
 const RATIO: f64 = 2.25;
@@ -40,11 +40,7 @@ impl Thumbnail {
         let width = f64::from(canvas.client_width()) * ratio;
         canvas.set_width(width.round() as u32);
         canvas.set_height((width / RATIO).round() as u32);
-        let context = canvas.get_context("2d").ok().flatten();
-        let Some(context) = context.and_then(|context| context.dyn_into::<CanvasRenderingContext2d>().ok())
-        else {
-            return;
-        };
+        let Some(context) = context_2d(canvas) else { return };
         let scale = width / self.0.options.width;
         let above = (width / RATIO - scale * height(&self.0)) / 2.0;
         let axis = scale * self.0.axis.bottom();

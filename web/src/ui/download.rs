@@ -5,7 +5,6 @@ use js_sys::{Array, Reflect};
 use leptos::prelude::{document, window};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, Event, HtmlAnchorElement, Url};
 
 use crate::ui::format::lower_case;
@@ -52,7 +51,7 @@ pub(crate) async fn copied(text: &str) -> bool {
     if !has_clipboard() {
         return copy_by_command(text).is_ok_and(|is_done| is_done.is_truthy());
     }
-    JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+    window().navigator().clipboard().write_text(text).await.is_ok()
 }
 
 /// Copies with `execCommand`, which also works over plain HTTP. The text goes into the event, because selecting it in
@@ -95,15 +94,14 @@ fn call(object: &JsValue, method: &str, arguments: &Array) -> Result<JsValue, Js
 /// Copies a PNG to the clipboard. Returns false if the browser blocks that.
 pub(crate) async fn copied_png(png: impl Future<Output = Option<Blob>> + 'static) -> bool {
     // The clipboard gets a promise, because Safari allows the call only directly after the click.
-    let png =
-        wasm_bindgen_futures::future_to_promise(async { png.await.map(Into::into).ok_or(JsValue::NULL) });
+    let png = js_sys::futures::future_to_promise(async { png.await.map(Into::into).ok_or(JsValue::NULL) });
     let write = || {
         let parts = js_sys::Object::new();
         Reflect::set(&parts, &"image/png".into(), &png).ok()?;
         let item: js_sys::Function =
             Reflect::get(&window(), &"ClipboardItem".into()).ok()?.dyn_into().ok()?;
         let item = Reflect::construct(&item, &Array::of1(&parts)).ok()?;
-        has_clipboard().then(|| JsFuture::from(window().navigator().clipboard().write(&Array::of1(&item))))
+        has_clipboard().then(|| window().navigator().clipboard().write(&Array::of1(&item)))
     };
     match write() {
         Some(written) => written.await.is_ok(),

@@ -2,7 +2,6 @@
 
 use js_sys::{Array, Promise};
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, FileReader};
 
 /// The text of a file in UTF-8, or in UTF-16 with a byte order mark. Invalid bytes have become U+FFFD.
@@ -35,6 +34,6 @@ async fn read(file: &Blob) -> Option<JsValue> {
     let reader = FileReader::new().ok()?;
     let ended = Promise::new(&mut |resolve, _| reader.set_onloadend(Some(&resolve)));
     reader.read_as_text(file).ok()?;
-    JsFuture::from(ended).await.ok()?;
+    ended.await.ok()?;
     reader.result().ok().filter(JsValue::is_string)
 }

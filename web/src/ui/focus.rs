@@ -1,7 +1,8 @@
 //! Finds and moves the keyboard's focus.
 
 use js_sys::{Object, Reflect};
-use leptos::prelude::document;
+use leptos::html;
+use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Element, ShadowRoot};
@@ -37,4 +38,13 @@ pub(crate) fn focus(element: Option<Element>) {
 /// Gives the focus to the first element in `root` that matches a selector.
 pub(crate) fn focus_in(root: &Element, selector: &str) {
     focus(root.query_selector(selector).ok().flatten());
+}
+
+/// Like [`focus_in`], in the next frame, when the page has the elements of the latest change.
+pub(crate) fn focus_next_frame(root: NodeRef<html::Div>, selector: String) {
+    request_animation_frame(move || {
+        if let Some(root) = root.try_get_untracked().flatten() {
+            focus_in(&root, &selector);
+        }
+    });
 }

@@ -7,13 +7,12 @@ use scenario::report;
 use scenario::why::otherwise;
 use timeline::svg::{self, SvgOptions};
 use wasm_bindgen::{JsCast as _, JsValue};
-use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::address;
+use crate::state::cell::RunOnScreen;
 use crate::state::compare::Compare;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
-use crate::state::zoom::Zoom;
 use crate::ui::download::file_name;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,26 +97,13 @@ pub(crate) fn name(session: Session, extension: &str) -> String {
     file_name(&format!("{} {variant}", session.document.read_untracked().scenario.title), extension)
 }
 
-/// Contents of the timelines, and the open tab.
-#[derive(Clone, Copy)]
-pub(super) struct Shown {
-    zoom: Zoom,
-    compare: Compare,
-    tabs: OpenTab,
-}
-
-impl Shown {
-    pub(super) fn from_context() -> Self {
-        Self { zoom: Zoom::from_context(), compare: Compare::from_context(), tabs: OpenTab::from_context() }
-    }
-}
-
 /// Returns the visible part of the timelines as SVG, with a link to their scenario.
-pub(super) fn picture(session: Session, shown: Shown, theme: svg::Theme, is_animated: bool) -> String {
+pub(super) fn picture(shown: RunOnScreen, theme: svg::Theme, is_animated: bool) -> String {
+    let RunOnScreen { session, zoom, compare, .. } = shown;
     let width = if is_animated { README_WIDTH } else { svg::WIDTH };
     let (run, options) = (concluded(session), SvgOptions { theme, width, view: None });
-    let frame = shown.zoom.frame.get_untracked();
-    let picture = match untrack(|| concluded_other(session, shown.compare)) {
+    let frame = zoom.frame.get_untracked();
+    let picture = match untrack(|| concluded_other(session, compare)) {
         Some((name, other)) => svg::compared_svg(&run, (&name, &other), &options, &frame, is_animated),
         None if is_animated => svg::animated_svg(&run, &options, &frame),
         None => svg::framed_svg(&run, &options, &frame),
@@ -135,16 +121,15 @@ pub(super) fn scenario_link(session: Session) -> String {
 }
 
 /// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.
-pub(super) async fn text(session: Session, shown: Shown, file: File) -> Option<String> {
+pub(super) async fn text(shown: RunOnScreen, file: File) -> Option<String> {
+    let session = shown.session;
     let (mut run, checked) = (concluded(session), session.document.get_untracked());
     if matches!(file, File::Markdown | File::Json) {
         run.describe(&checked.document);
     }
     Some(match file {
         File::Html => return offline_page(session, shown.tabs).await,
-        File::Svg | File::Animated | File::Png => {
-            picture(session, shown, svg::Theme::Both, file == File::Animated)
-        }
+        File::Svg | File::Animated | File::Png => picture(shown, svg::Theme::Both, file == File::Animated),
         File::Now => {
             let options = SvgOptions { width: NOW_WIDTH, ..SvgOptions::default() };
             carrying(session, &svg::now(&run, untrack(|| session.at()), &options))
@@ -164,7 +149,7 @@ async fn offline_page(session: Session, tabs: OpenTab) -> Option<String> {
         .with_untracked(|checked| (checked.scenario.title.clone(), checked.scenario.about.clone()));
     let link = address::link(session, tabs);
     let page = function.call3(&JsValue::NULL, &title.into(), &about.into(), &link.into()).ok()?;
-    JsFuture::from(page.dyn_into::<Promise>().ok()?).await.ok()?.as_string()
+    page.dyn_into::<Promise>().ok()?.await.ok()?.as_string()
 }
 
 /// Makes a run once more. The code that clones one would be a noticeable part of the download.

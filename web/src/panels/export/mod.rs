@@ -21,7 +21,7 @@ use crate::ui::menu::Menu;
 use crate::ui::theme::Theme;
 use embed::EmbedDialog;
 pub(super) use file::name as file_name;
-use file::{FILES, File, Shown};
+use file::{FILES, File};
 use picture_dialog::PictureDialog;
 
 /// The menu is about the run on the screen, which can be that of a cell.
@@ -86,11 +86,11 @@ fn ShareDialog(
 
 /// Returns a function that saves a file, or copies it if its argument is true.
 fn taker(file: File) -> impl Fn(bool) + Copy {
-    let (session, shown, theme) = (Session::from_context(), Shown::from_context(), Theme::signal());
+    let (shown, theme) = (RunOnScreen::from_context(), Theme::signal());
     move |is_copied| {
         spawn_local(async move {
-            if let Some(said) = take(session, shown, theme.get_untracked(), file, is_copied).await {
-                session.notice.set(Some(said));
+            if let Some(said) = take(shown, theme.get_untracked(), file, is_copied).await {
+                shown.session.notice.set(Some(said));
             }
         });
     }
@@ -118,10 +118,10 @@ fn FileRow(file: File) -> impl IntoView {
 }
 
 /// Saves a file or copies its text. Returns a message for the user, if there is one.
-async fn take(session: Session, shown: Shown, theme: Theme, file: File, is_copied: bool) -> Option<String> {
-    let name = file::name(session, file.extension());
+async fn take(shown: RunOnScreen, theme: Theme, file: File, is_copied: bool) -> Option<String> {
+    let name = file::name(shown.session, file.extension());
     if file == File::Png {
-        let svg = file::picture(session, shown, svg_theme(theme), false);
+        let svg = file::picture(shown, svg_theme(theme), false);
         let png = async move { picture::png(&svg).await };
         if is_copied {
             return Some(said(download::copied_png(png).await, "Picture"));
@@ -131,7 +131,7 @@ async fn take(session: Session, shown: Shown, theme: Theme, file: File, is_copie
             None
         });
     }
-    let Some(text) = file::text(session, shown, file).await else {
+    let Some(text) = file::text(shown, file).await else {
         return Some("The browser could not load the parts of the page.".to_string());
     };
     match file {

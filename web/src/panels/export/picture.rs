@@ -3,7 +3,6 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, HtmlCanvasElement, HtmlImageElement, Url};
 
 use crate::ui::canvas::context_2d;
@@ -24,7 +23,7 @@ pub(super) async fn png(svg: &str) -> Option<Blob> {
         });
         let _ = canvas.to_blob(take.unchecked_ref());
     });
-    JsFuture::from(given).await.ok()?.dyn_into().ok()
+    given.await.ok()?.dyn_into().ok()
 }
 
 /// Draws the image at `address` on a canvas. The image must not load other resources, or the
@@ -32,7 +31,7 @@ pub(super) async fn png(svg: &str) -> Option<Blob> {
 async fn drawn(address: &str) -> Option<HtmlCanvasElement> {
     let image = HtmlImageElement::new().ok()?;
     image.set_src(address);
-    JsFuture::from(image.decode()).await.ok()?;
+    image.decode().await.ok()?;
     let (width, height) = (image.natural_width() * SCALE, image.natural_height() * SCALE);
     let canvas: HtmlCanvasElement = document().create_element("canvas").ok()?.dyn_into().ok()?;
     canvas.set_width(width);

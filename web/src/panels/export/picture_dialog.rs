@@ -3,8 +3,9 @@
 use js_sys::encode_uri_component;
 use leptos::prelude::*;
 
-use super::file::{self, File, Shown};
+use super::file::{self, File};
 use super::{ShareDialog, copy, svg_theme, taker};
+use crate::state::cell::RunOnScreen;
 use crate::state::session::Session;
 use crate::ui::dialog::DialogHandle;
 use crate::ui::theme::Theme;
@@ -17,10 +18,10 @@ pub(super) fn PictureDialog(handle: DialogHandle) -> impl IntoView {
 /// The preview of a picture.
 #[component]
 fn Preview(id: &'static str, is_animated: bool) -> impl IntoView {
-    let (session, theme) = (Session::from_context(), svg_theme(Theme::signal().get_untracked()));
-    let svg = file::picture(session, Shown::from_context(), theme, is_animated);
+    let (shown, theme) = (RunOnScreen::from_context(), svg_theme(Theme::signal().get_untracked()));
+    let svg = file::picture(shown, theme, is_animated);
     let address = format!("data:image/svg+xml,{}", String::from(encode_uri_component(&svg)));
-    view! { <img id=id alt=session.run.read_untracked().focus.summary.clone() src=address /> }
+    view! { <img id=id alt=shown.session.run.read_untracked().focus.summary.clone() src=address /> }
 }
 
 #[component]

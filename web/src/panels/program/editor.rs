@@ -9,6 +9,7 @@ use scenario::listing::{Field, FieldKind, Line, LineEdit, NewStep};
 use super::Listing;
 use crate::panels::field::TextInput;
 use crate::ui::flow::{Only, Rows};
+use crate::ui::focus::focus_next_frame;
 use crate::ui::format::normalize_duration;
 
 impl Listing {
@@ -47,7 +48,7 @@ pub(super) fn LineEditor(listing: Listing, index: usize) -> impl IntoView {
     let button = move |name: &'static str, label: String, edit: LineEdit, then_focus: &'static str| {
         let press = move |_| {
             if listing.edit(index, &edit) {
-                listing.focus(then_focus);
+                focus_next_frame(listing.root, then_focus.to_owned());
             }
         };
         view! { <button type="button" class="chip" data-do=name on:click=press>{label}</button> }

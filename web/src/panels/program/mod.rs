@@ -16,7 +16,7 @@ use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::buttons::IconButton;
 use crate::ui::flow::Rows;
-use crate::ui::focus::focus_in;
+use crate::ui::focus::{focus_in, focus_next_frame};
 use crate::ui::scroll::{Edge, scroll_to};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -41,17 +41,6 @@ struct Listing {
     is_adding: RwSignal<bool>,
     /// Takes a simulation, so only a line under the pointer reads it.
     visits: Memo<Shared<Vec<Visit>>>,
-}
-
-impl Listing {
-    /// Gives the focus to an element, as soon as it exists.
-    fn focus(self, selector: &'static str) {
-        request_animation_frame(move || {
-            if let Some(root) = self.root.try_get_untracked().flatten() {
-                focus_in(&root, selector);
-            }
-        });
-    }
 }
 
 #[component]
@@ -87,7 +76,7 @@ fn ProgramView(program: Memo<Program>, has_controls: RwSignal<bool>, is_first: b
         let before_last = program.read_untracked().lines.len().saturating_sub(2);
         open.update(|open| *open = open.or(Some(before_last)));
         is_adding.set(true);
-        listing.focus(".new-steps button");
+        focus_next_frame(root, ".new-steps button".to_owned());
     };
     view! {
         <div class="program" node_ref=root>

@@ -89,7 +89,7 @@ fn WithRun(shown: ShownCell) -> impl IntoView {
             <Bar shown run=Some(session) />
             <div class="cell-timeline">
                 <div class="room" node_ref=room></div>
-                <Timeline main=false />
+                <Timeline />
             </div>
         </section>
     }
