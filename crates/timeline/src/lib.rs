@@ -26,7 +26,7 @@ pub mod svg;
 #[cfg(test)]
 mod tests;
 
-pub use build::{layout, layout_in, layout_of_run, layout_of_run_in, layout_with_selection};
+pub use build::{layout, layout_in, layout_of_run, layout_of_run_in};
 pub use document::text::count as with_commas;
 pub use lanes::{Geometry, lanes_of_fault};
 pub use model::{

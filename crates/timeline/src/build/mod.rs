@@ -5,7 +5,6 @@ mod blocks;
 mod builder;
 mod chips;
 mod data;
-mod difference;
 mod failovers;
 mod fence;
 mod grants;
@@ -32,7 +31,6 @@ mod wait;
 pub(crate) mod write_labels;
 mod writes;
 
-use kernel::FaultId;
 use scenario::Run;
 
 use self::builder::LayoutBuilder;
@@ -41,12 +39,7 @@ use crate::model::{Layout, Options, Scene};
 
 /// Computes the layout of a scene. Of its messages, it has only the [deciding ones](scenario::Focus::messages).
 pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
-    layout_with_selection(scene, options, None)
-}
-
-/// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
-pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    build(LayoutBuilder::new(scene, Geometry::of(scene, options, selected)), None, selected)
+    build(LayoutBuilder::new(scene, Geometry::of(scene, options, None)), None)
 }
 
 /// Computes the layout of a scene without moving the axis or a lane. A fault that has no row lies over its lane.
@@ -54,21 +47,21 @@ pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Opt
 /// # Panics
 /// If the geometry was made for a scene with other processes or locks.
 pub fn layout_in(geometry: &Geometry, scene: &Scene<'_>) -> Layout {
-    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), None, None)
+    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), None)
 }
 
 /// Computes the layout of a run's scene, with the messages and log entries for which its scale has room.
 pub fn layout_of_run(run: &Run, scene: &Scene<'_>, options: &Options) -> Layout {
-    build(LayoutBuilder::new(scene, Geometry::of_run(run, scene, options, None)), Some(run), None)
+    build(LayoutBuilder::new(scene, Geometry::of_run(run, scene, options, None)), Some(run))
 }
 
 /// Does the same as [`layout_in`], with the messages and log entries for which the [geometry](Geometry::of_run) has room.
 pub fn layout_of_run_in(geometry: &Geometry, run: &Run, scene: &Scene<'_>) -> Layout {
-    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), Some(run), None)
+    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), Some(run))
 }
 
-/// Adds all items, and the first difference from the run without the `compared` fault.
-fn build(mut builder: LayoutBuilder<'_>, run: Option<&Run>, compared: Option<FaultId>) -> Layout {
+/// Adds all items.
+fn build(mut builder: LayoutBuilder<'_>, run: Option<&Run>) -> Layout {
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -100,9 +93,6 @@ fn build(mut builder: LayoutBuilder<'_>, run: Option<&Run>, compared: Option<Fau
     // The labels of writes have the fewest positions, so they come before the numbers of the steps.
     write_labels::add(&mut builder, &named);
     steps::add(&mut builder);
-    if let Some(fault) = compared {
-        difference::add(&mut builder, fault);
-    }
     let mut layout = builder.finish();
     write_labels::remove_covered_arrows(&mut layout, &named);
     layout

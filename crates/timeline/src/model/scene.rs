@@ -5,7 +5,7 @@ use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
 use scenario::facts::{Facts, Write};
 use scenario::focus::FocusMark;
 use scenario::terms::{StoreTerms, Terms};
-use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology, WaitPart};
+use scenario::{FaultRole, Focus, FocusStep, Run, Tone, Topology, WaitPart};
 
 use crate::model::{Detail, Frame, View};
 
@@ -113,16 +113,10 @@ impl<'a> Scene<'a> {
         self.focus.map_or(&[], |focus| &focus.marks)
     }
 
-    /// Returns the part that a fault plays. A lesson hides it, because it could give away an answer.
-    pub(crate) fn effect_of(&self, fault: FaultId) -> Option<&'a FaultEffect> {
-        if self.until.is_some() {
-            return None;
-        }
-        self.focus?.faults.iter().find(|effect| effect.fault == fault)
-    }
-
+    /// Returns true if a fault plays no part. A lesson hides that, because it could give away an answer.
     pub(crate) fn plays_no_part(&self, fault: FaultId) -> bool {
-        self.effect_of(fault).is_some_and(|effect| effect.role == FaultRole::None)
+        let effect = self.focus.and_then(|focus| focus.faults.iter().find(|effect| effect.fault == fault));
+        self.until.is_none() && effect.is_some_and(|effect| effect.role == FaultRole::None)
     }
 
     /// Returns true if the scene has every detail, or a step at this event.

@@ -7,7 +7,7 @@ use fencepost_tests::played;
 use kernel::SimTime;
 use scenario::focus::{IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 use scenario::{FaultRole, Run};
-use timeline::{Frame, Layout, MarkSource, Options, PieceShape, Scene, layout_with_selection};
+use timeline::{Frame, Geometry, Layout, MarkSource, Options, PieceShape, Scene, layout_in};
 
 use super::focus::{WIDTHS, framed};
 
@@ -156,33 +156,22 @@ fn a_long_run_has_a_short_focus_and_an_axis_in_hours() {
 }
 
 #[test]
-fn a_fault_is_quiet_if_it_plays_no_part_and_else_shows_its_difference_when_selected() {
-    let (mut quiet, mut marked, mut defects) = (0, 0, Vec::new());
+fn a_fault_is_quiet_if_it_plays_no_part_even_when_selected() {
+    let mut quiet = 0;
     for (name, run) in runs() {
         let frame = Frame::of(&run.focus);
         for (effect, width) in run.focus.faults.iter().flat_map(|effect| WIDTHS.map(|width| (effect, width)))
         {
             let options = Options { view: Some(frame.view), ..Options::for_width(width) };
-            let layout = layout_with_selection(&Scene::framed(&run, &frame), &options, Some(effect.fault));
+            let scene = Scene::framed(&run, &frame);
+            let layout = layout_in(&Geometry::of(&scene, &options, Some(effect.fault)), &scene);
             assert_eq!(label_defects(&layout), [""; 0], "{name}");
             if let Some(block) = layout.block(effect.fault) {
                 let is_quiet = layout.pieces[block.pieces.start].shape == PieceShape::Shade;
                 assert_eq!(is_quiet, effect.role == FaultRole::None, "{name}");
                 quiet += usize::from(is_quiet);
             }
-            let Some(difference) = &effect.difference else { continue };
-            let has_line = layout.lease_ticks.iter().any(|tick| tick.x == layout.scale.x(difference.at));
-            // A phone has shorter texts.
-            let is_name = |text: &&str| {
-                *text == difference.text || (width == WIDTHS[0] && *text == difference.short_text)
-            };
-            let is_named = texts(&layout).iter().any(is_name);
-            if (has_line && is_named) != (frame.view.from..=frame.view.to).contains(&difference.at) {
-                defects.push(format!("{name} at {width}: {}", difference.text));
-            }
-            marked += usize::from(is_named);
         }
     }
-    assert!(defects.is_empty(), "{}", defects.join("\n"));
-    assert!(quiet > 10 && marked > 100, "{quiet}, {marked}");
+    assert!(quiet > 10, "{quiet}");
 }
