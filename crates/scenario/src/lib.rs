@@ -28,7 +28,6 @@ mod stories;
 
 pub use explain::outlook::{Outlook, SearchResult};
 pub use explain::words::events::{Event, Headline, Tone};
-pub use explain::words::failover::failover_sentence;
 pub use explain::words::reasons::{postpone_reason, stop_reason, unsettled_reason};
 pub use explain::words::{events, terms};
 pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};

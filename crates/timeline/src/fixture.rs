@@ -275,7 +275,6 @@ pub(crate) fn scene<'a>(topology: &'a Topology, facts: &'a Facts) -> Scene<'a> {
         starts: None,
         shown: None,
         clocks: &CLOCKS,
-        skew_reference: Span::from_secs(10),
         until: None,
         terms: terms(),
         focus: None,

@@ -102,11 +102,6 @@ impl StoreTerms {
         [format!("{number} {} again", self.verb), format!("{number} again")]
     }
 
-    /// Returns a number of effects that were each applied twice, in words: "5,000 invoices charged twice".
-    pub fn twice(&self, duplicates: u64) -> String {
-        format!("{} {} twice", quantity(duplicates, &self.noun), self.verb)
-    }
-
     /// Says that a store has no data: "no customer charged yet".
     pub fn nothing_yet(&self) -> &str {
         &self.nothing_yet

@@ -120,7 +120,6 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
         || builder.scene.detail == Detail::All;
     let is_named = builder.named_holds.has(belief.worker, belief.grant);
     let pieces = pieces(belief, until, gone, shows_stop);
-    let last = pieces.len().saturating_sub(1);
     let mut is_seen = pieces.is_empty();
     let first_piece = builder.layout.beliefs.len();
     for (nth, (state, from, to)) in pieces.into_iter().enumerate() {
@@ -148,7 +147,6 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
             token: belief.token,
             state,
             first: nth == 0,
-            last: nth == last,
         });
         if state == BeliefState::Stale && is_named {
             let texts = if builder.scene.terms.is_queue {

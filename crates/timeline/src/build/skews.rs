@@ -28,7 +28,6 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             lane,
             host,
             row,
-            corners: offset_line(builder, row, &segments),
             handle: None,
             readings: Vec::new(),
             wrong: Vec::new(),
@@ -60,17 +59,6 @@ fn visible_segments<'a>(builder: &LayoutBuilder<'a>, host: HostId) -> Vec<Visibl
     }
     segments.retain(|segment| segment.from <= segment.until && !builder.is_after_until(segment.from));
     segments
-}
-
-/// Returns [`ClockLine::corners`].
-fn offset_line(builder: &LayoutBuilder<'_>, row: Rect, segments: &[VisibleSegment<'_>]) -> Vec<Point> {
-    let offsets = segments.iter().flat_map(|&VisibleSegment { clock, from, until }| {
-        [from, until].map(|at| (at, (clock.wall_at(at).as_micros() - at.display_micros()) as f64))
-    });
-    let reference = builder.scene.skew_reference.as_micros().max(1) as f64;
-    let largest = offsets.clone().map(|(_, offset)| offset.abs()).fold(reference, f64::max);
-    let y = |offset: f64| row.centre().y - offset / largest * row.h / 2.0;
-    offsets.map(|(at, offset)| Point { x: builder.layout.scale.x(at), y: y(offset) }).collect()
 }
 
 /// Returns the name of a ruler: "n1's clock".

@@ -204,7 +204,6 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
     builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
 }
 
-/// The result of a repeat about which there is nothing else to say.
 /// The most important fact about a write that a store has accepted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Accepted {

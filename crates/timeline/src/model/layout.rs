@@ -196,8 +196,6 @@ pub struct BeliefPiece {
     pub state: BeliefState,
     /// True for the first piece of a belief.
     pub first: bool,
-    /// True for the last piece of a belief.
-    pub last: bool,
 }
 
 /// Interval in which a worker waited for a lock.
@@ -276,12 +274,8 @@ pub enum PieceShape {
     Shade,
     /// Part of a clock's row that a jump or a drift changes.
     Skew,
-    /// Not used.
-    Strip,
     /// Marker of an instantaneous fault.
     Point,
-    /// Not used.
-    Connector,
 }
 
 /// Part of a block.
@@ -343,7 +337,7 @@ pub enum MarkSource {
     Write(usize),
     /// Index in `facts.sweeps`.
     Sweep(usize),
-    /// Index in `facts.moments`.
+    /// Index in `facts.incidents`.
     Moment(usize),
 }
 

@@ -16,9 +16,6 @@ pub struct ClockLine {
     pub host: HostId,
     /// Area of the ruler, its handles and its labels.
     pub row: Rect,
-    /// Offset from true time as a line from left to right, for other painters. Above the middle of the row, the clock is
-    /// ahead.
-    pub corners: Vec<Point>,
     /// Centre of the handle that changes the offset which the host has from the start.
     pub handle: Option<Point>,
     pub(crate) readings: Vec<Reading>,

@@ -26,9 +26,6 @@ pub struct Scene<'a> {
     pub shown: Option<&'a [ProcessId]>,
     /// Segments of the hosts' clocks, in order of time.
     pub clocks: &'a [(HostId, ClockSegment)],
-    /// Offset of a clock that counts as large: the duration of a lease, or a quarter of the
-    /// run if the service has no leases.
-    pub skew_reference: Span,
     /// Instant after which events are left out, for a lesson; `None` to show the whole run.
     pub until: Option<SimTime>,
     /// Words of the lock service and the stores.
@@ -54,8 +51,6 @@ impl<'a> Scene<'a> {
 
     /// Returns the scene with all lanes and every detail.
     pub fn of(run: &'a Run) -> Self {
-        let lease = run.scenario.lock.granted_ttl().0;
-        let quarter = Span::from_micros(run.horizon().as_micros() / 4);
         Self {
             topology: &run.topology,
             facts: &run.facts,
@@ -64,7 +59,6 @@ impl<'a> Scene<'a> {
             starts: run.scenario.local_start(),
             shown: None,
             clocks: run.trace.clocks(),
-            skew_reference: if lease > Span::ZERO { lease } else { quarter },
             until: None,
             terms: &run.terms,
             focus: None,

@@ -1,7 +1,7 @@
 //! The picture "Now": the system at one instant.
 //!
 //! From top to bottom: the servers' logs, the servers, the workers and the stores. Messages and cut
-//! links run between them. [`layout`] computes the picture from a [`SystemView`], and [`paint`] draws
+//! links run between them. [`layout_with_logs`] computes the picture from a [`SystemView`], and [`paint`] draws
 //! it. The height depends on the processes and on the width, never on the instant.
 
 mod grid;
@@ -55,11 +55,6 @@ pub struct NowText {
 const MARGIN: f64 = 6.0;
 /// Height of a line of text.
 const LINE: f64 = 16.0;
-
-/// Computes the picture, with the entries that the view has.
-pub fn layout(view: &SystemView, options: &NowOptions) -> NowLayout {
-    layout_with_logs(view, LogTable::of_view(view).as_ref(), options)
-}
 
 /// Computes the picture of the logs alone, with their heading.
 pub fn layout_of_logs(table: &LogTable, options: &NowOptions) -> NowLayout {

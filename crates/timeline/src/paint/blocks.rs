@@ -35,7 +35,7 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultI
                 PieceShape::Full => full(pen, &piece.rect, &colours, strong),
 
                 PieceShape::Point => point(pen, &piece.rect, &colours, strong),
-                PieceShape::Shade | PieceShape::Skew | PieceShape::Strip | PieceShape::Connector => {}
+                PieceShape::Shade | PieceShape::Skew => {}
             }
         }
         if let Some(x) = block.anchor {

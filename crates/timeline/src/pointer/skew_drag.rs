@@ -21,7 +21,7 @@ pub struct SkewDrag {
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Size {
-    /// Jump in microseconds, and [`Scene::skew_reference`].
+    /// Jump in microseconds, and the [`reference()`].
     Jump(i64, Span),
     /// Drift in parts per million.
     Drift(i64),
@@ -41,7 +41,7 @@ impl SkewDrag {
     pub fn of(run: &Run, fault: FaultId) -> Option<Self> {
         let id = &*run.topology.faults.get(usize::from(fault.0))?.id;
         let (key, size) = match run.scenario.fault.iter().find(|fault| fault.id() == id)? {
-            Fault::ClockJump(jump) => (FaultKey::BY, Size::Jump(jump.by.0, Scene::of(run).skew_reference)),
+            Fault::ClockJump(jump) => (FaultKey::BY, Size::Jump(jump.by.0, reference(run))),
             Fault::ClockDrift(drift) => (FaultKey::PPM, Size::Drift(drift.ppm.into())),
             _ => return None,
         };
@@ -53,7 +53,7 @@ impl SkewDrag {
     pub fn of_offset(run: &Run, host: HostId) -> Option<Self> {
         let name = &**run.topology.hosts.get(usize::from(host.0))?;
         let offset = run.scenario.host.iter().find(|host| host.name == name)?.wall_offset.0;
-        let size = Size::Jump(offset, Scene::of(run).skew_reference);
+        let size = Size::Jump(offset, reference(run));
         Some(Self { path: Path::host(name, HostKey::WALL_OFFSET), skips_zero: true, size })
     }
 
@@ -104,6 +104,13 @@ impl SkewDrag {
         };
         vec![(self.path.clone(), value)]
     }
+}
+
+/// Returns the offset of a clock that counts as large: the duration of a lease, or a quarter of the run if the service
+/// has no leases.
+fn reference(run: &Run) -> Span {
+    let lease = run.scenario.lock.granted_ttl().0;
+    if lease > Span::ZERO { lease } else { Span::from_micros(run.horizon().as_micros() / 4) }
 }
 
 /// Returns a round number of microseconds that is at least `least`, and at least a millisecond.

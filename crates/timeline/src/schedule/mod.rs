@@ -105,12 +105,7 @@ pub struct Schedule {
 impl Schedule {
     /// Returns the schedule of all steps of a run.
     pub fn of(run: &Run) -> Self {
-        Self::until(run, SimTime::NEVER)
-    }
-
-    /// Returns the schedule of all steps up to an instant.
-    pub fn until(run: &Run, until: SimTime) -> Self {
-        Self::between(run, Self::beginning(run), until)
+        Self::between(run, Self::beginning(run), SimTime::NEVER)
     }
 
     /// Returns the instant at which a playback of all steps begins. A document can name a focus that begins after the first.

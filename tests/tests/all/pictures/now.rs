@@ -192,10 +192,6 @@ fn a_failover_of_one_server_says_that_it_is_a_restart() {
     let run = with_failover("kind = \"redis\"", 5_000, 500);
     let event = "n1 crashes and stays down for 500 ms: with a single server, a failover is a restart";
     assert!(run.events.iter().any(|told| told.text == event));
-    assert_eq!(
-        scenario::failover_sentence(&failovers(&run.facts, &run.topology)[0], &run.facts, &run.topology),
-        "n1 is the only server, so this is a restart. It serves again after 500 ms. A's lease is lost."
-    );
 }
 
 #[test]

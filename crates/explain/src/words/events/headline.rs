@@ -1,4 +1,4 @@
-//! Writes the verdict in words.
+//! The headline of a simulation that spent its budget.
 
 use actors::types::SimTypes;
 use document::model::Scenario;
@@ -11,14 +11,6 @@ use kernel::{SimTime, Trace};
 use super::{Headline, Tone};
 use crate::words::explanation::estimated_headline;
 use crate::words::phrases::instant;
-
-/// Returns the verdict in words.
-pub fn headline(facts: &Facts, verdict: &Verdict, topology: &Topology, scenario: &Scenario) -> Headline {
-    let activity = Activity::new(facts, topology, SimTime::ZERO + scenario.duration.0);
-    let mut assessor = Assessor::new(activity, scenario, false);
-    assessor.verdict = *verdict;
-    estimated_headline(&assessor)
-}
 
 /// Returns the headline of a simulation that spent its budget. Names the process with the most
 /// records.

@@ -17,7 +17,7 @@ use judge::facts::{Facts, Incident, Write};
 use judge::world::topology::Topology;
 use kernel::{ProcessId, RecordId, SimTime};
 
-pub use headline::{headline, stopped_headline};
+pub use headline::stopped_headline;
 pub use missed_faults::missed;
 
 /// One event in words.

@@ -160,33 +160,6 @@ fn stored_grants(Moment { run, at }: Moment<'_>) -> StoredGrants {
 }
 
 impl LogTable {
-    /// Returns the table with the entries that a view has; `None` without a replicated log.
-    pub fn of_view(view: &SystemView) -> Option<Self> {
-        let cell = |entry: &LogEntry| {
-            let requester = entry.worker.filter(|_| entry.token.is_some());
-            LogCell {
-                index: entry.index,
-                name: requester.map_or(&*entry.text, |worker| view.name(worker)).to_owned(),
-                requester: view.workers.iter().position(|worker| Some(worker.node.process) == requester),
-                is_committed: entry.is_committed,
-                token: entry.token.filter(|_| entry.is_committed).map(|token| token.to_string()),
-            }
-        };
-        let row = |server: &ServerView| LogRow {
-            node: server.node.clone(),
-            role: server.role,
-            cells: server.log.iter().map(cell).collect(),
-            replaced: None,
-        };
-        let grants = view.servers.iter().flat_map(|server| &server.log).filter(|entry| entry.token.is_some());
-        matches!(view.shape, Shape::ReplicatedLog { .. }).then(|| Self {
-            at: view.at,
-            has_commits: true,
-            rows: view.servers.iter().map(row).collect(),
-            marked: grants.map(|entry| entry.index).max(),
-        })
-    }
-
     /// Returns the heading, such as "The logs at 6.45 s".
     pub fn title(&self) -> String {
         format!("{} at {}", if self.has_commits { "The logs" } else { "The stored grants" }, instant(self.at))
