@@ -23,7 +23,7 @@ pub fn texts(layout: &Layout) -> Vec<&str> {
 }
 
 pub fn bars(layout: &Layout) -> Vec<Rect> {
-    let painted = layout.data.iter().filter(|bar| bar.is_painted()).map(|bar| bar.rect);
+    let painted = layout.data.iter().filter(|bar| bar.is_painted).map(|bar| bar.rect);
     let data = painted.chain(layout.receipts.iter().map(|receipt| receipt.rect));
     let roles = layout.servers.roles.iter().map(|bar| bar.rect);
     let leases =
@@ -39,7 +39,7 @@ pub fn label_defects(layout: &Layout) -> Vec<String> {
         layout.labels.iter().map(|label| (label.text.clone(), label.area(layout.options.type_scale)));
     let ticks = layout.ticks.iter().map(|tick| layout.tick_label(tick));
     let readings =
-        layout.clocks.iter().flat_map(|line| line.readings()).map(|one| (one.text.clone(), one.area));
+        layout.clocks.iter().flat_map(|line| &line.readings).map(|one| (one.text.clone(), one.area));
     let all: Vec<(String, Rect)> = labels.chain(ticks).chain(readings).collect();
     for (nth, (text, area)) in all.iter().enumerate() {
         if !picture.contains(Point { x: area.x, y: area.y })
@@ -81,7 +81,7 @@ pub fn fault_defects(layout: &Layout) -> Vec<String> {
 pub fn receipt_defects(run: &Run, layout: &Layout) -> Vec<String> {
     let (mut defects, all): (_, Vec<_>) = (Vec::new(), layout.receipts.iter().collect());
     // The verdict also counts a lost update as a duplicate. Its store keeps the bar.
-    let is_of_bar = |write: &&Write| run.terms.store(write.store).is_some_and(|store| !store.adds_effects());
+    let is_of_bar = |write: &&Write| run.terms.store(write.store).is_some_and(|store| !store.adds_effects);
     let in_bars: u64 = run.facts.writes.iter().filter(is_of_bar).map(|write| write.duplicates).sum();
     let repeated: u64 = all.iter().map(|receipt| receipt.repeated).sum();
     if repeated + in_bars != run.verdict.duplicates {

@@ -50,4 +50,4 @@ pub use stories::chapters::{Chapter, ChapterCaption, ChapterMove, ChapterSequel,
 pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};
-pub use stories::{FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
+pub use stories::{BuiltInScenario, FIRST_STORY, check, lesson, link, stories, story};

@@ -26,7 +26,7 @@ pub struct Terms {
     /// Method by which a Raft leader confirms that it leads, such as "leader lease"; empty for other locks.
     pub confirmation: &'static str,
     /// True if a store compares tokens, or could.
-    tokens_matter: bool,
+    pub tokens_matter: bool,
     /// Locks, each with the workers that use it.
     pub locks: Vec<(Rc<str>, Vec<ProcessId>)>,
     pub stores: Vec<StoreTerms>,
@@ -44,14 +44,20 @@ pub struct StoreTerms {
     noun: String,
     /// Past participle for them: "charged".
     verb: String,
-    repeats: String,
-    nothing_yet: String,
+    /// The store's duplicates in the whole run, such as "1 email sent 6 times"; empty if it has none.
+    pub repeats: String,
+    /// Says that the store has no data: "no customer charged yet".
+    pub nothing_yet: String,
     /// True if the document has these words.
     are_given: bool,
-    adds_effects: bool,
-    repeats_by_item: bool,
-    never_written: Vec<u32>,
-    has_work_left: bool,
+    /// True if the writes of this run add effects, such as charges, and false if they replace each other.
+    pub adds_effects: bool,
+    /// False if a write can repeat the effects of another item: an ID generator tells them apart by their timestamps.
+    pub repeats_by_item: bool,
+    /// Indices of the items that the store lacks, and that no worker will write.
+    pub never_written: Vec<u32>,
+    /// True if the run ends before the work at the store, with which a worker would go on.
+    pub has_work_left: bool,
 }
 
 /// Returns the words for what a store checks. A store in the lock's database takes them from the lock.
@@ -71,26 +77,6 @@ fn check_words(store: &Store, lock: &Lock) -> CheckWords {
 }
 
 impl StoreTerms {
-    /// Returns true if the writes of this run add effects, such as charges, and false if they replace each other.
-    pub const fn adds_effects(&self) -> bool {
-        self.adds_effects
-    }
-
-    /// Returns false if a write can repeat the effects of another item: an ID generator tells them apart by their timestamps.
-    pub const fn repeats_by_item(&self) -> bool {
-        self.repeats_by_item
-    }
-
-    /// Returns the indices of the items that the store lacks, and that no worker will write.
-    pub fn never_written(&self) -> &[u32] {
-        &self.never_written
-    }
-
-    /// Returns true if the run ends before the work at the store, with which a worker would go on.
-    pub const fn has_work_left(&self) -> bool {
-        self.has_work_left
-    }
-
     /// Names the effects of the accepted writes: "customers charged".
     pub fn effects(&self) -> String {
         if self.are_given { format!("{} {}", self.noun, self.verb) } else { "items written".to_owned() }
@@ -102,22 +88,12 @@ impl StoreTerms {
         [format!("{number} {} again", self.verb), format!("{number} again")]
     }
 
-    /// Says that a store has no data: "no customer charged yet".
-    pub fn nothing_yet(&self) -> &str {
-        &self.nothing_yet
-    }
-
     /// Names the one effect that a write repeats for the first time: "customer 1 is charged twice". Returns `None` if
     /// the write has several effects, or the document has no words for them.
     pub fn repetition(&self, write: &Write) -> Option<String> {
         let WriteKind::Item { item, effects: 1 } = write.kind else { return None };
         let is_named = self.are_given && write.part.is_none();
         is_named.then(|| format!("{} {} is {} twice", singular(&self.noun), item + 1, self.verb))
-    }
-
-    /// Returns the store's duplicates in the whole run, such as "1 email sent 6 times"; empty if it has none.
-    pub fn repeats(&self) -> &str {
-        &self.repeats
     }
 }
 
@@ -207,11 +183,6 @@ impl Terms {
     /// Returns the words of a store; `None` for any other process.
     pub fn store(&self, process: ProcessId) -> Option<&StoreTerms> {
         self.stores.iter().find(|store| store.process == process)
-    }
-
-    /// Returns true unless every store decides by something else than tokens.
-    pub fn tokens_matter(&self) -> bool {
-        self.tokens_matter
     }
 
     /// Returns a token without the leading digits that all long tokens of the run share: "…296".

@@ -9,7 +9,7 @@ pub(crate) mod variant;
 
 /// A built-in scenario document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Story {
+pub struct BuiltInScenario {
     /// Name on the command line and in links.
     pub name: &'static str,
     /// The document as TOML.
@@ -18,15 +18,15 @@ pub struct Story {
 
 macro_rules! stories {
     ($($name:literal),* $(,)?) => {
-        &[$(Story { name: $name, text: include_str!(concat!("../../stories/", $name, ".toml")) }),*]
+        &[$(BuiltInScenario { name: $name, text: include_str!(concat!("../../stories/", $name, ".toml")) }),*]
     };
 }
 
 /// The story that a figure shows by default. Programs that use only this constant do not contain the others.
-pub const FIRST_STORY: Story = stories!["kleppmann-gc-pause"][0];
+pub const FIRST_STORY: BuiltInScenario = stories!["kleppmann-gc-pause"][0];
 
 /// Returns the built-in stories in display order, beginning with [`FIRST_STORY`].
-pub const fn stories() -> &'static [Story] {
+pub const fn stories() -> &'static [BuiltInScenario] {
     stories![
         "kleppmann-gc-pause",
         "billing",
@@ -87,6 +87,6 @@ pub const fn stories() -> &'static [Story] {
 }
 
 /// Returns the story with this name.
-pub fn story(name: &str) -> Option<&'static Story> {
+pub fn story(name: &str) -> Option<&'static BuiltInScenario> {
     stories().iter().find(|story| story.name == name)
 }

@@ -139,8 +139,8 @@ fn what_would_come_out_otherwise_is_what_comes_out_of_its_edits() {
     assert_eq!(other(&all, "without n1's crash").differs, Some(vec![]), "the crash makes no difference");
     for other in &all {
         let mut changed = document.clone();
-        for (path, value) in &other.edits {
-            changed.set(path, value).unwrap();
+        for edit in &other.edits {
+            changed.set(&edit.path, &edit.value).unwrap();
         }
         assert_eq!(simulate(&changed.scenario().unwrap()).headline, other.headline, "{}", other.what);
     }

@@ -239,7 +239,7 @@ fn token_label(
     let valid = valid.map_or(Rect::default(), |piece| piece.rect);
     let (scene, terms) = (builder.scene, builder.scene.terms);
     let [long, short] = hold_texts(scene);
-    let token = belief.token.filter(|_| terms.tokens_matter() || builder.scene.detail == Detail::All);
+    let token = belief.token.filter(|_| terms.tokens_matter || builder.scene.detail == Detail::All);
     let label = builder.label(lane.hue, 2);
     match token {
         Some(token) => {

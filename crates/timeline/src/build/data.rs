@@ -54,7 +54,7 @@ fn bar(
         return;
     }
     let is_pale = !is_talked_about(builder.scene, store.lane.process, from, until);
-    let is_painted = !store.terms.adds_effects();
+    let is_painted = !store.terms.adds_effects;
     builder.layout.data.push(DataBar { lane: store.index, rect, hue, is_damaged, is_pale, is_painted });
     if !is_painted {
         return;
@@ -62,7 +62,7 @@ fn bar(
     let within = |width| inside(rect, width);
     match writer.map(|(worker, _)| builder.scene.topology.name(worker)) {
         None => {
-            let texts = [store.terms.nothing_yet(), "nothing yet"];
+            let texts = [&*store.terms.nothing_yet, "nothing yet"];
             builder.label(hue, 5).texts(LabelStyle::LeaderTerm, &texts, &within);
         }
         // The bar of a repeated effect stands for all later writers, and has the label of the damage.
@@ -80,7 +80,7 @@ fn bar(
 }
 
 fn has_lasting_damage(scene: &Scene<'_>, store: &StoreLane<'_>) -> bool {
-    scene.detail != Detail::All && !store.terms.repeats().is_empty()
+    scene.detail != Detail::All && !store.terms.repeats.is_empty()
 }
 
 /// Returns true if the scene has every detail or no steps, or a step or a mark at a write to a store in this interval.
@@ -121,9 +121,9 @@ fn duplicates(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
     {
         text
     } else {
-        store.terms.repeats().to_owned() + if last.at > builder.layout.scale.to() { " in all" } else { "" }
+        store.terms.repeats.clone() + if last.at > builder.layout.scale.to() { " in all" } else { "" }
     };
-    if store.terms.adds_effects() {
+    if store.terms.adds_effects {
         let [short, shortest] = store.terms.again(repeated.iter().map(|write| write.duplicates).sum());
         receipts::damage_label(builder, store, &[&text, &short, &shortest], left);
     } else {

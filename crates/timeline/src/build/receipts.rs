@@ -174,7 +174,7 @@ fn first_receipt(
     item: u32,
     until: SimTime,
 ) -> Option<Point> {
-    if !store.terms.repeats_by_item() {
+    if !store.terms.repeats_by_item {
         return None;
     }
     let is_first = |write: &&Write| {
@@ -226,7 +226,7 @@ fn caption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     let Some(first) = in_row(builder, store.index, false).next() else { return };
     // Beside a receipt, the words would make its number read as a count.
     let below = Point { x: first.rect.x.max(store.data.x), y: store.below_data() };
-    let text = store.terms.effects() + if store.terms.has_work_left() { " so far" } else { "" };
+    let text = store.terms.effects() + if store.terms.has_work_left { " so far" } else { "" };
     builder.label(Hue::Plain, 2).texts(LabelStyle::Mark, &[&text], &|_| vec![below]);
 }
 

@@ -41,7 +41,7 @@ impl<'a> StoreLane<'a> {
 
     /// Returns the centre line of a label below the data, or below the first receipts.
     pub(super) fn below_data(&self) -> f64 {
-        let data = if self.terms.adds_effects() { receipts::row(self, false) } else { self.data };
+        let data = if self.terms.adds_effects { receipts::row(self, false) } else { self.data };
         data.bottom() + HALF_LINE + 1.0
     }
 }
@@ -58,7 +58,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) -> Vec<usize> {
     let mut named = Vec::new();
     for index in 0..builder.lanes.lanes.len() {
         let Some(store) = StoreLane::of(builder, index) else { continue };
-        if store.terms.adds_effects() {
+        if store.terms.adds_effects {
             receipts::add(builder, &store);
         }
         data::add(builder, &store);
@@ -295,12 +295,12 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{fixture, with_commas};
+    use crate::fixture;
 
     #[test]
     fn thousands_are_set_apart() {
         for (number, text) in [(0, "0"), (999, "999"), (5_000, "5,000"), (1_234_567, "1,234,567")] {
-            assert_eq!(with_commas(number), text);
+            assert_eq!(document::text::count(number), text);
         }
     }
 

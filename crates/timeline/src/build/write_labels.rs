@@ -188,7 +188,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, named: &[usize]) {
             arrow.label(builder, LabelStyle::Stop, texts, places);
         }
         // Where nobody checks it, a token only shows whose data is the newer one.
-        let replaces_data = write.kind != WriteKind::Raise && !arrow.store.terms.adds_effects();
+        let replaces_data = write.kind != WriteKind::Raise && !arrow.store.terms.adds_effects;
         if role != Some(WriteRole::Last) && (check != Check::Nothing || replaces_data) {
             token(builder, arrow, write, check, is_told);
         }
@@ -219,7 +219,7 @@ pub(crate) fn claim_text(write: &Write, check: Check) -> &'static str {
 fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>, write: &Write, check: Check, is_told: bool) {
     let terms = builder.scene.terms;
     let (long, short) = match (check, write.token) {
-        (Check::Nothing | Check::Token | Check::Grant, Some(token)) if terms.tokens_matter() => {
+        (Check::Nothing | Check::Token | Check::Grant, Some(token)) if terms.tokens_matter => {
             let number = terms.token(token);
             let named = format!("token {number}");
             let short = builder.scene.bare_token(token).unwrap_or_else(|| named.clone());
@@ -254,7 +254,7 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>) -> bool {
         long = verdict(builder.scene, write);
         // The red receipt says that.
         if Accepted::of(builder.scene, write) == Some(Accepted::Repeated)
-            && arrow.store.terms.adds_effects()
+            && arrow.store.terms.adds_effects
             && builder.scene.detail != Detail::All
         {
             return true;

@@ -1,6 +1,6 @@
 //! Layout of writes: an arrow from the worker, and a mark at the store's wall or on its data.
 
-use document::text::count as with_commas;
+use document::text::count;
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{IncidentKind, Write, WriteKind};
 use scenario::focus::WriteRole;
@@ -73,7 +73,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         let role = role_of(builder.scene, nth);
         let has_number = builder.scene.steps().iter().any(|step| step.subject == StepSubject::Write(nth));
         let is_step = has_number || role.is_some();
-        let has_receipt = store.terms.adds_effects()
+        let has_receipt = store.terms.adds_effects
             && write.accepted
             && matches!(write.kind, WriteKind::Item { effects: 1.., .. });
         // Without every detail, the bar of the data or the receipts stand for the further writes of a worker.
@@ -140,7 +140,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
             }
             Some(_) | None => {}
         }
-        if mark.count > 1 && !store.terms.adds_effects() {
+        if mark.count > 1 && !store.terms.adds_effects {
             count_label(builder, &mark);
         }
     }
@@ -151,7 +151,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
 fn on_receipt(store: &StoreLane<'_>, write: &Write, mark: &Mark) -> f64 {
     let is_repeat = write.duplicates > 0;
     let top = receipts::row(store, is_repeat).y;
-    let has_red_receipts = !store.terms.repeats().is_empty();
+    let has_red_receipts = !store.terms.repeats.is_empty();
     let is_needed = (mark.is_prominent || !has_red_receipts) && mark.tone != MarkTone::Normal && !is_repeat;
     if is_needed { top - mark.radius } else { top + mark.radius }
 }
@@ -186,7 +186,7 @@ fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named: &mut V
         if !builder.mark(mark) {
             continue;
         }
-        if store.terms.adds_effects() {
+        if store.terms.adds_effects {
             receipts::point_to_first(builder, store, item, incident.at, centre);
         }
         if !std::mem::replace(&mut has_label, true) {
@@ -245,7 +245,7 @@ fn origin(builder: &LayoutBuilder<'_>, worker: ProcessId, sent: SimTime, mark: P
 fn count_label(builder: &mut LayoutBuilder<'_>, mark: &Mark) {
     let area = mark.area();
     builder.space.occupy(Obstacle::Solid, area);
-    let count = with_commas(mark.count as u64);
+    let count = count(mark.count as u64);
     let x = area.centre().x;
     let positions = |width: f64| {
         [area.y - HALF_LINE, area.y - 2.6 * HALF_LINE].map(|y| Point { x: x - width / 2.0, y }).to_vec()

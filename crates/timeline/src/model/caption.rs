@@ -32,7 +32,7 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
 pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str) {
     let terms = scene.terms;
     let name = if terms.locks.len() > 1 { &terms.locks[lane.lock].0 } else { terms.service };
-    let note = if scene.facts.lacks_tokens() && terms.tokens_matter() && lane.lock == 0 {
+    let note = if scene.facts.lacks_tokens() && terms.tokens_matter && lane.lock == 0 {
         "no token"
     } else if !terms.confirmation.is_empty() {
         terms.confirmation

@@ -32,14 +32,8 @@ pub struct DataBar {
     pub is_damaged: bool,
     /// True if no step talks about a write in this interval.
     pub(crate) is_pale: bool,
-    pub(crate) is_painted: bool,
-}
-
-impl DataBar {
-    /// Returns false if the store has [receipts](crate::Layout::receipts) instead.
-    pub const fn is_painted(&self) -> bool {
-        self.is_painted
-    }
+    /// False if the store has [receipts](crate::Layout::receipts) instead.
+    pub is_painted: bool,
 }
 
 /// Time from the crash of a leader until it has a successor.

@@ -92,7 +92,7 @@ impl Items {
 
     /// Returns each item that no worker will write. A lesson that hides the end of the run has none.
     pub(crate) fn never_written(scene: &Scene<'_>, store: &StoreTerms) -> impl Iterator<Item = Self> {
-        let (items, at) = (if scene.until.is_none() { store.never_written() } else { &[] }, scene.end);
+        let (items, at) = (if scene.until.is_none() { &store.never_written[..] } else { &[] }, scene.end);
         items.iter().map(move |&item| Self::one(item, None, at, 0))
     }
 
@@ -159,11 +159,11 @@ impl Items {
 pub fn describe_receipts(scene: &Scene<'_>) -> String {
     let is_shown = |write: &Write| scene.until.is_none_or(|until| write.at <= until);
     let mut sentences = Vec::new();
-    for store in scene.terms.stores.iter().filter(|store| store.adds_effects()) {
+    for store in scene.terms.stores.iter().filter(|store| store.adds_effects) {
         let [first, again] = [false, true]
             .map(|are_repeats| listed(scene, Items::of(scene, store.process, are_repeats, &is_shown)));
         let name = scene.topology.name(store.process);
-        let so_far = if store.has_work_left() { " so far" } else { "" };
+        let so_far = if store.has_work_left { " so far" } else { "" };
         if !again.is_empty() {
             sentences.push(format!("{name} accepted {first}, and again {again}{so_far}."));
         } else if !first.is_empty() {

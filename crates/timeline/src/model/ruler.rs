@@ -18,7 +18,8 @@ pub struct ClockLine {
     pub row: Rect,
     /// Centre of the handle that changes the offset which the host has from the start.
     pub handle: Option<Point>,
-    pub(crate) readings: Vec<Reading>,
+    /// The numbers on the ruler, in no particular order.
+    pub readings: Vec<Reading>,
     /// Parts of the ruler in which the clock is wrong.
     pub(crate) wrong: Vec<Rect>,
     /// True if only faults that play no part make the clock wrong.
@@ -52,11 +53,6 @@ impl ClockLine {
     /// Returns the area that the ruler has in a part of a clock's row.
     pub(crate) fn ruler_in(part: Rect) -> Rect {
         Rect::span(part.x, part.y + ABOVE_RULER, part.right(), part.bottom())
-    }
-
-    /// Returns the numbers on the ruler, in no particular order.
-    pub fn readings(&self) -> &[Reading] {
-        &self.readings
     }
 
     /// Returns a point on the centre line of the handles and the labels.

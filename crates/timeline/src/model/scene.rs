@@ -45,7 +45,7 @@ impl<'a> Scene<'a> {
 
     /// Returns true if the picture of a write's store shows its damage. Receipts show only repeats.
     pub(crate) fn shows_damage_of(&self, write: &Write) -> bool {
-        let has_receipts = self.terms.store(write.store).is_some_and(StoreTerms::adds_effects);
+        let has_receipts = self.terms.store(write.store).is_some_and(|store| store.adds_effects);
         self.is_damaged_by(write) && (!has_receipts || write.duplicates > 0)
     }
 

@@ -88,7 +88,7 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     }
     for clock in &layout.clocks {
         writeln!(text, "{} clock: {}", names[clock.lane], rect(&clock.row))?;
-        for reading in clock.readings() {
+        for reading in &clock.readings {
             let note = if reading.is_deciding { ", decides" } else { "" };
             writeln!(text, "  {} at {:.1}{note}", reading.text, reading.x)?;
         }

@@ -1,6 +1,6 @@
 //! Tooltips of marks and bars, and the trace records that marks stand for.
 
-use document::text::count as with_commas;
+use document::text::count;
 use document::text::{instant, possessive, time};
 use kernel::{ProcessId, RecordId, SimTime};
 use scenario::facts::{Facts, IncidentKind, SweepKind, Write, WriteKind};
@@ -118,14 +118,14 @@ fn name<'a>(scene: &Scene<'a>, process: ProcessId) -> &'a str {
 
 fn write(scene: &Scene<'_>, write: &Write, mark: &Mark) -> String {
     let what = match write.kind {
-        _ if mark.count > 1 => format!("writes {} times", with_commas(mark.count as u64)),
+        _ if mark.count > 1 => format!("writes {} times", count(mark.count as u64)),
         WriteKind::Raise => {
             claim_text(write, scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check))
                 .to_string()
         }
         WriteKind::Item { item, effects: 0 | 1 } => format!("writes item {}", item + 1),
         WriteKind::Item { item, effects } => {
-            format!("writes chunk {} ({} effects)", item + 1, with_commas(effects.into()))
+            format!("writes chunk {} ({} effects)", item + 1, count(effects.into()))
         }
         WriteKind::Finish => "marks the job done".to_string(),
         WriteKind::Requeue => "re-queues the job".to_string(),

@@ -15,7 +15,7 @@ use crate::model::flight::{TravellingWrite, carried};
 pub(super) fn introduction(run: &Run) -> Vec<Caption> {
     let [first, second, ..] = &run.facts.leases[..] else { return Vec::new() };
     let (paused, next) = (run.name(first.worker), run.name(second.worker));
-    let has_job = run.terms.stores.iter().any(StoreTerms::adds_effects);
+    let has_job = run.terms.stores.iter().any(|store| store.adds_effects);
     let action = if has_job { "goes on with the job" } else { "writes its data" };
     let caption = |sentence: String, note: &str| Caption { sentence, note: note.to_owned() };
     vec![

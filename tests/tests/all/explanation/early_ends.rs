@@ -43,7 +43,7 @@ fn an_edited_run_is_continued_until_its_work_is_done() {
 #[test]
 fn a_duration_that_is_shorter_than_the_program_is_kept() {
     let cut = run(&billing(&[HEALTHY, ("duration", "10s")]));
-    assert!(cut.ends_during_work && cut.terms.stores[0].has_work_left());
+    assert!(cut.ends_during_work && cut.terms.stores[0].has_work_left);
     assert!(!Continued::is_needed(&cut.scenario, &cut));
     assert_eq!(Continued::to_result(&cut.scenario).duration, cut.scenario.duration.0);
 }
@@ -53,7 +53,7 @@ fn work_that_is_done_or_abandoned_is_not_under_way() {
     let both_crash = r#"[{ id = "a", kind = "crash", on = "A", at = "5s" }, { id = "b", kind = "crash", on = "B", at = "5s" }]"#;
     for changes in [&[][..], &[HEALTHY], &[("fault", both_crash)]] {
         let run = run(&billing(changes));
-        assert!(!run.ends_during_work && !run.terms.stores[0].has_work_left(), "{changes:?}");
+        assert!(!run.ends_during_work && !run.terms.stores[0].has_work_left, "{changes:?}");
     }
 }
 

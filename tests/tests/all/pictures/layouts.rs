@@ -78,7 +78,7 @@ fn a_skew_is_a_ruler_with_a_handle_and_moves_the_stop_time() {
     let (block, line) = (&layout.blocks[1], &layout.clocks[0]);
     let handle = block.handle.expect("a drift has a handle");
     let is_late = |one: &timeline::Reading| one.micros + 1_000_000 < layout.scale.micros_at(one.x);
-    assert!(line.readings().iter().any(is_late), "the clock is behind");
+    assert!(line.readings.iter().any(is_late), "the clock is behind");
     assert_eq!(handle.x, layout.scale.x(block.from));
     for at in [handle, block.main.centre()] {
         assert_eq!(layout.hit(at, tolerance::FINE, None), Some(Hit::Fault(block.fault, BlockPart::Body)));

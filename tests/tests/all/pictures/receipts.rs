@@ -33,7 +33,7 @@ fn each_repeat_is_below_its_first_receipt_and_joined_to_it() {
         let first = layout.receipts.iter().find(|one| one.text == repeat.text).unwrap().rect;
         assert!(first.contains(repeat.original.unwrap()) && first.bottom() < repeat.rect.y);
     }
-    assert!(layout.data.iter().any(|bar| bar.is_damaged) && layout.data.iter().all(|bar| !bar.is_painted()));
+    assert!(layout.data.iter().any(|bar| bar.is_damaged) && layout.data.iter().all(|bar| !bar.is_painted));
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn writes_that_replace_each_other_keep_the_bar() {
     for run in [played("kleppmann-gc-pause", None, &[]), played(STORY, None, &lost_update)] {
         let layout = picture(&run);
         assert_eq!(layout.receipts.len(), 0);
-        assert!(layout.data.iter().any(|bar| bar.is_damaged && bar.is_painted()));
+        assert!(layout.data.iter().any(|bar| bar.is_damaged && bar.is_painted));
     }
 }
 

@@ -23,7 +23,7 @@ fn picture(run: &Run, width: f64) -> Layout {
 /// Returns the true time and the reading of each number, in tenths of a second and in order of time.
 fn numbers(layout: &Layout, only_deciding: bool) -> Vec<(i64, i64)> {
     let tenths = |micros: i64| (micros + 50_000).div_euclid(100_000);
-    let readings = layout.clocks[0].readings().iter().filter(|one| one.is_deciding || !only_deciding);
+    let readings = layout.clocks[0].readings.iter().filter(|one| one.is_deciding || !only_deciding);
     let mut all: Vec<_> =
         readings.map(|one| (tenths(layout.scale.micros_at(one.x)), tenths(one.micros))).collect();
     all.sort_unstable();
@@ -82,9 +82,9 @@ fn each_number_is_a_reading_of_the_clock_whatever_the_skew() {
         let run = with_skew(keys);
         for layout in WIDTHS.map(|width| picture(&run, width)) {
             let line = &layout.clocks[0];
-            assert!(line.readings().iter().any(|one| one.area.x > layout.blocks[0].main.x), "{keys}");
+            assert!(line.readings.iter().any(|one| one.area.x > layout.blocks[0].main.x), "{keys}");
             assert_eq!(label_defects(&layout), [""; 0], "{keys}");
-            for reading in line.readings() {
+            for reading in &line.readings {
                 // At a jump, the ruler has the readings before and after it.
                 let at = layout.scale.at(reading.x);
                 let around = [SimTime::from_micros(at.as_micros().saturating_sub(1)), at];

@@ -131,7 +131,7 @@ fn why_json(run: &Run, why: &Why) -> Value {
 
 fn counterfactual_json(otherwise: &Counterfactual) -> Value {
     let set: Map<String, Value> =
-        otherwise.edits.iter().map(|(path, value)| (path.clone(), value.as_str().into())).collect();
+        otherwise.edits.iter().map(|edit| (edit.path.clone(), edit.value.as_str().into())).collect();
     let verdict: Map<String, Value> =
         otherwise.differs.iter().flatten().map(|differs| number(differs.number, differs.then)).collect();
     json!({ "what": otherwise.what, "set": set, "sentence": otherwise.headline.sentence, "verdict": verdict })

@@ -1,6 +1,6 @@
 //! Simulates alternatives: the scenario without each fault, and with each protection switched.
 
-use document::{Document, FaultKey, Path, Protection};
+use document::{Document, FaultKey, Path, ValueChange};
 use explain::words::events::Headline;
 use explain::words::explanation::estimated_headline;
 use judge::reruns::Reruns;
@@ -13,8 +13,8 @@ use crate::present::run::Run;
 pub struct Counterfactual {
     /// Change in words: "without A's pause", "with billing's fence off".
     pub what: String,
-    /// Change as document edits: paths and values.
-    pub edits: Vec<(String, String)>,
+    /// Change as document edits.
+    pub edits: Vec<ValueChange>,
     /// Verdict of the changed scenario.
     pub headline: Headline,
     /// Numbers of the verdict that differ; `None` if the simulation stopped before its end.
@@ -35,24 +35,27 @@ pub struct Difference {
 /// more steps than one simulation.
 pub fn otherwise(document: &Document, baseline: &Run) -> Vec<Counterfactual> {
     let mut reruns = Reruns::new();
-    let protections = document.protections(&baseline.scenario).into_iter().map(of_protection);
+    let protections = document
+        .protections(&baseline.scenario)
+        .into_iter()
+        .map(|protection| (format!("with {}", protection.phrase), protection.changes));
     // The document may have been edited since the run.
-    let applies = |(_, edits): &Change| edits.iter().all(|(path, _)| document.has_owner(&Path::parse(path)));
+    let applies = |(_, edits): &Change| edits.iter().all(|edit| document.has_owner(&Path::parse(&edit.path)));
     let changes = faults(baseline).chain(protections).filter(applies);
     changes.filter_map(|(what, edits)| outcome(document, baseline, what, edits, &mut reruns)).collect()
 }
 
-type Change = (String, Vec<(String, String)>);
+type Change = (String, Vec<ValueChange>);
 
 fn outcome(
     document: &Document,
     baseline: &Run,
     what: String,
-    edits: Vec<(String, String)>,
+    edits: Vec<ValueChange>,
     reruns: &mut Reruns,
 ) -> Option<Counterfactual> {
     // Changes that make the document invalid are skipped.
-    let trial = reruns.run_edited(document, edits.iter().map(|(path, value)| (path, value)))?;
+    let trial = reruns.run_edited(document, edits.iter().map(|edit| (&edit.path, &edit.value)))?;
     let Some(then) = trial.result() else {
         return Some(Counterfactual { what, edits, headline: Headline::stopped(trial.now()), differs: None });
     };
@@ -69,11 +72,6 @@ fn outcome(
 fn faults(run: &Run) -> impl Iterator<Item = Change> {
     run.topology.faults.iter().map(|fault| {
         let path = Path::fault(&fault.id, FaultKey::ENABLED);
-        (format!("without {}", fault.noun()), vec![(path.into(), "false".to_owned())])
+        (format!("without {}", fault.noun()), vec![ValueChange::new(path, "false")])
     })
-}
-
-fn of_protection(protection: Protection) -> Change {
-    let edits = protection.changes.into_iter().map(|change| (change.path, change.value));
-    (format!("with {}", protection.phrase), edits.collect())
 }
