@@ -66,7 +66,7 @@ fn keeps_renewing(scene: &Scene<'_>, belief: &Belief, from: SimTime, until: SimT
     let Some(lease) = facts.lease_of(belief) else { return false };
     let client = topology.sidecar_of(belief.worker).unwrap_or(belief.worker);
     let is_hindered = facts.blocks.iter().any(|block| {
-        let kind = topology.faults[usize::from(block.fault.0)].kind;
+        let kind = topology.fault(block.fault).kind;
         let is_within = block.from < until && block.until.is_none_or(|end| end > from);
         is_within
             && (kind.stops_processes() || kind == FaultKind::Partition)
@@ -285,7 +285,7 @@ fn stop_tick(
     let above = Rect::span(x - 1.0, lane.body.y, x + 1.0, top);
     let text =
         if belief.ended.is_some_and(|(at, _)| at <= stop.at) { "gives up" } else { "should stop here" };
-    let is_step = builder.has_step(lane.process, stop.at);
+    let is_step = builder.scene.has_step(lane.process, stop.at);
     builder.label(lane.hue, if is_step { 2 } else { 5 }).texts(LabelStyle::Stop, &[text], &|width| {
         [above, above.grown(StepBadge::RADIUS, 0.0)].map(|place| beside(place, width)).concat()
     });

@@ -9,7 +9,7 @@ use scenario::{Group, PlannedFault};
 use crate::build::builder::LayoutBuilder;
 use crate::build::{outlines, skews};
 use crate::lanes::lanes_of_fault;
-use crate::lanes::rows::{is_skew, skewed_host};
+use crate::lanes::rows::skewed_host;
 use crate::model::fault_sides::smaller_side;
 use crate::model::labels::length;
 use crate::model::{Block, BlockPiece, Hue, LabelStyle, PieceShape, Rect};
@@ -32,7 +32,7 @@ const POINT: f64 = 6.0;
 const OVER_LANE: f64 = 18.0;
 
 fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
-    let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
+    let planned = builder.scene.topology.fault(period.fault);
     let Some(xs) = builder.fault_range(period) else { return };
     let (is_instant, scale) = (planned.kind.is_instant(), builder.layout.scale);
     let first = builder.layout.pieces.len();
@@ -172,8 +172,7 @@ fn label(
     let is_restart = planned.kind == FaultKind::Failover && builder.scene.topology.only_server().is_some();
     let name = if is_restart { "restart".to_owned() } else { planned.label() };
     // The duration of a failover is the time without a leader, which has a label of its own.
-    let has_length =
-        !planned.kind.is_instant() && planned.kind != FaultKind::Failover && !is_skew(planned.kind);
+    let has_length = !planned.kind.is_instant() && planned.kind != FaultKind::Failover && !planned.is_skew();
     let long = match period.until.filter(|_| has_length) {
         Some(until) => format!("{name} {}", length(until.since(period.from))),
         None => name.clone(),

@@ -157,8 +157,7 @@ impl<'a> LayoutBuilder<'a> {
 
     /// Returns the x coordinates of a fault, clamped to the view; `None` if it is outside.
     pub(crate) fn fault_range(&self, block: &Block) -> Option<(f64, f64)> {
-        let (scale, planned) =
-            (&self.layout.scale, self.scene.topology.faults.get(usize::from(block.fault.0))?);
+        let (scale, planned) = (&self.layout.scale, self.scene.topology.fault(block.fault));
         let until =
             if planned.kind.is_instant() { block.from } else { block.until.unwrap_or(self.scene.end) };
         let is_in_view = scale.from() <= until && block.from <= scale.to();
@@ -175,11 +174,6 @@ impl<'a> LayoutBuilder<'a> {
     /// Returns true if a lesson hides an instant.
     pub(crate) fn is_after_until(&self, at: SimTime) -> bool {
         self.scene.until.is_some_and(|until| at > until)
-    }
-
-    /// Returns true if a step is about this process at this instant.
-    pub(crate) fn has_step(&self, process: ProcessId, at: SimTime) -> bool {
-        self.scene.steps().iter().any(|step| (step.process, step.at) == (process, at))
     }
 
     /// Adds a label, to which the caller adds texts. Labels with a lower `priority` are placed first.

@@ -7,6 +7,7 @@ use scenario::facts::{Block, FaultTarget};
 
 use crate::build::builder::LayoutBuilder;
 use crate::build::steps::is_in_view;
+use crate::model::fault_sides::hits_directly;
 use crate::model::servers::ServerItems;
 use crate::model::{Captions, Detail, Fold, LabelStyle, Marker, Rect, text_width};
 use crate::placement::Obstacle;
@@ -109,9 +110,7 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
     let is_in_shared_lane = |block: &Block| {
         let mut servers =
             builder.layout.shared.iter().map(|lane| &scene.topology.members[lane.server.index()]);
-        !matches!(block.target, FaultTarget::Links(_))
-            && builder.x(block.from).is_some()
-            && servers.any(|server| block.affects(server.process, server.host))
+        builder.x(block.from).is_some() && servers.any(|server| hits_directly(block, server))
     };
     let faults = scene
         .facts

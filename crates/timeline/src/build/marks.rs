@@ -165,7 +165,7 @@ fn deciding(
     let at_bar = Rect::around(Point { x, y: lane.body.y + top + height / 2.0 }, 2.0);
     let mut places = vec![mark.area().grown(-1.0, 0.0), at_bar];
     // The number of a step is next to the mark.
-    if builder.has_step(lane.process, at) {
+    if builder.scene.has_step(lane.process, at) {
         places.push(mark.area().grown(2.5 * StepBadge::RADIUS, 0.0));
     }
     builder

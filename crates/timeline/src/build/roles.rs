@@ -178,7 +178,7 @@ fn other_states(scene: &Scene<'_>, server: ProcessId) -> Vec<(SimTime, Option<Si
         all.push((campaign.from, campaign.until));
     }
     for block in facts.blocks.iter().filter(|block| block.affects(server, topology.host_of(server))) {
-        if topology.faults[usize::from(block.fault.0)].kind.is_crash() {
+        if topology.fault(block.fault).kind.is_crash() {
             all.push((block.from, facts.interval(block, topology).until));
         }
     }

@@ -14,6 +14,7 @@ pub use self::geometry::Geometry;
 pub use self::of_fault::lanes_of_fault;
 use self::shared_lanes::Needs;
 use crate::lanes::rows::Rows;
+use crate::model::fault_sides::hits_directly;
 use crate::model::items::SharedLane;
 use crate::model::options::Sizes;
 use crate::model::protocol::MessageRoom;
@@ -210,12 +211,8 @@ fn in_order<'a>(scene: &Scene<'a>, group: Group) -> Vec<&'a Member> {
 }
 
 fn is_struck(scene: &Scene<'_>, member: &Member) -> bool {
-    scene.facts.blocks.iter().any(|block| match &block.target {
-        FaultTarget::Processes(processes) => processes.contains(&member.process),
-        FaultTarget::Host(host) => *host == member.host,
-        // A partition between two sets of hosts affects every process; it is no reason for a lane.
-        FaultTarget::Links(_) | FaultTarget::NotFound => false,
-    })
+    // A partition between two sets of hosts affects every process; it is no reason for a lane.
+    scene.facts.blocks.iter().any(|block| hits_directly(block, member))
 }
 
 /// Returns the width of a caption in one line. That of a server has room for its role, or for those that share its lane.

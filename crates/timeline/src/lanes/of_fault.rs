@@ -11,7 +11,7 @@ use crate::model::fault_sides::smaller_side;
 
 /// Returns the processes whose lanes a fault needs: those with its block, and all servers for a failover.
 pub fn lanes_of_fault(scene: &Scene<'_>, fault: FaultId) -> Vec<ProcessId> {
-    let Some(block) = scene.facts.blocks.iter().find(|block| block.fault == fault) else { return Vec::new() };
+    let Some(block) = scene.facts.block(fault) else { return Vec::new() };
     let mut members: Vec<&Member> = scene.topology.members.iter().collect();
     if let FaultTarget::Links(links) = &block.target {
         let lane = smaller_side(links).into_iter().find_map(|host| main_lane(&members, host));
@@ -20,7 +20,7 @@ pub fn lanes_of_fault(scene: &Scene<'_>, fault: FaultId) -> Vec<ProcessId> {
     if let Some(host) = skewed_host(scene, block) {
         return Vec::from_iter(main_lane(&members, host).map(|lane| members[lane].process));
     }
-    let is_failover = scene.topology.faults[usize::from(fault.0)].kind == FaultKind::Failover;
+    let is_failover = scene.topology.fault(fault).kind == FaultKind::Failover;
     members.retain(|member| {
         block.affects(member.process, member.host) || (is_failover && member.group == Group::LockService)
     });

@@ -34,19 +34,14 @@ pub(crate) struct Rows {
     pub(crate) folded: Vec<String>,
 }
 
-fn id_of<'a>(scene: &Scene<'a>, block: &Block) -> Option<&'a str> {
-    scene.topology.faults.get(usize::from(block.fault.0)).map(|fault| &*fault.id)
-}
-
-/// Returns true if the fault is drawn as a part of its host's clock.
-pub(crate) fn is_skew(kind: FaultKind) -> bool {
-    matches!(kind, FaultKind::ClockJump | FaultKind::ClockDrift)
+fn id_of<'a>(scene: &Scene<'a>, block: &Block) -> &'a str {
+    &scene.topology.fault(block.fault).id
 }
 
 /// Returns the host whose clock a fault skews.
 pub(crate) fn skewed_host(scene: &Scene<'_>, block: &Block) -> Option<HostId> {
     let FaultTarget::Host(host) = block.target else { return None };
-    is_skew(scene.topology.faults.get(usize::from(block.fault.0))?.kind).then_some(host)
+    scene.topology.fault(block.fault).is_skew().then_some(host)
 }
 
 impl Rows {
@@ -70,10 +65,10 @@ impl Rows {
                 None => lanes_with_block(block, members),
             };
             if lanes.is_empty() {
-                folded.extend(id.map(str::to_owned));
+                folded.push(id.to_owned());
             }
             for lane in lanes {
-                add(lane, id, skewed.is_some());
+                add(lane, Some(id), skewed.is_some());
             }
         }
         let mut rows =
@@ -103,7 +98,7 @@ impl Rows {
         let place = |lane: usize| {
             let mut rows =
                 self.all.iter().filter(|row| row.process == members[lane].process && !row.is_of_clock);
-            Some((lane, rows.position(|row| row.fault.as_deref() == id_of(scene, block))? % FAULT_ROWS))
+            Some((lane, rows.position(|row| row.fault.as_deref() == Some(id_of(scene, block)))? % FAULT_ROWS))
         };
         lanes_with_block(block, members).into_iter().filter_map(place).collect()
     }

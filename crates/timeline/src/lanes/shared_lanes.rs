@@ -52,9 +52,8 @@ impl<'a> Story<'a> {
             add(Shown::Campaign, campaign.from, campaign.until);
         }
         for block in &facts.blocks {
-            if is_shown_on(block, server)
-                && let Some(planned) = scene.topology.faults.get(usize::from(block.fault.0))
-            {
+            if is_shown_on(block, server) {
+                let planned = scene.topology.fault(block.fault);
                 // A clock stays wrong after its fault.
                 let until = if planned.kind.is_instant() { None } else { block.until };
                 let shown = match block.target {

@@ -5,8 +5,10 @@ use kernel::{ProcessId, SimTime};
 use scenario::Group;
 use scenario::facts::{FaultTarget, RowState, RowStep, ServerRole};
 
+use crate::model::fault_sides::hits_directly;
 use crate::model::{Detail, LockLane, Scene};
 use document::model::Shape;
+use scenario::Member;
 
 /// Returns the state of a process at an instant, such as "holds · token 7"; empty if there is
 /// nothing to report.
@@ -14,7 +16,7 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
     let Some(member) = scene.topology.members.iter().find(|member| member.process == process) else {
         return String::new();
     };
-    if let Some(label) = fault_label(scene, process, at) {
+    if let Some(label) = fault_label(scene, member, at) {
         return label.to_string();
     }
     match member.group {
@@ -65,19 +67,11 @@ pub fn role_caption(scene: &Scene<'_>, process: ProcessId) -> String {
 }
 
 /// Returns the label of the fault that affects a process at an instant.
-fn fault_label<'a>(scene: &Scene<'a>, process: ProcessId, at: SimTime) -> Option<&'a str> {
+fn fault_label<'a>(scene: &Scene<'a>, member: &Member, at: SimTime) -> Option<&'a str> {
     let active_blocks = scene.facts.blocks.iter().filter(|block| {
-        let hits = match &block.target {
-            FaultTarget::Processes(processes) => processes.contains(&process),
-            FaultTarget::Host(host) => {
-                scene.topology.members.iter().any(|m| m.process == process && m.host == *host)
-            }
-            FaultTarget::Links(_) | FaultTarget::NotFound => false,
-        };
-        hits && block.from <= at && block.until.is_none_or(|until| at < until)
+        hits_directly(block, member) && block.from <= at && block.until.is_none_or(|until| at < until)
     });
-    let planned_faults =
-        active_blocks.filter_map(|block| scene.topology.faults.get(usize::from(block.fault.0)));
+    let planned_faults = active_blocks.map(|block| scene.topology.fault(block.fault));
     // A crash ends a pause, and a stopped process has no other state.
     let kinds = planned_faults.map(|planned| planned.kind).filter(|kind| kind.text().state.is_some());
     kinds.min_by_key(|kind| (!kind.is_crash(), !kind.stops_processes()))?.text().state

@@ -5,6 +5,7 @@ use actors::types::SimTypes;
 use kernel::{Delivery, ProcessId, Record, RecordId, RecordKind, SimTime};
 use scenario::Run;
 
+use crate::model::geometry::between;
 use crate::model::{Lane, Layout, Point};
 
 /// Causal past and future of an event.
@@ -92,9 +93,8 @@ pub fn in_flight(messages: &[MessageArrow], x: f64) -> Vec<MessageArrow> {
     let part = |message: &MessageArrow| {
         let flight = (message.to.x - message.from.x).max(FLIGHT);
         let share = (x - message.from.x) / flight;
-        let between = |from: f64, to: f64| from + (to - from) * share;
         let MessageArrow { from, to, .. } = *message;
-        let now = Point { x: between(from.x, to.x), y: between(from.y, to.y) };
+        let now = Point { x: between(from.x, to.x, share), y: between(from.y, to.y, share) };
         (0.0..=1.0).contains(&share).then_some(MessageArrow { to: now, ..*message })
     };
     messages.iter().filter_map(part).collect()

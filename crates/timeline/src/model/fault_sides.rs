@@ -19,3 +19,8 @@ pub(crate) fn is_shown_on(block: &Block, member: &Member) -> bool {
         _ => block.affects(member.process, member.host),
     }
 }
+
+/// Returns true if a fault hits a process or its host, and not only its links.
+pub(crate) fn hits_directly(block: &Block, member: &Member) -> bool {
+    !matches!(block.target, FaultTarget::Links(_)) && block.affects(member.process, member.host)
+}

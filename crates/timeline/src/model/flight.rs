@@ -4,6 +4,7 @@ use kernel::Span;
 use scenario::facts::Write;
 use scenario::{FocusStep, Run, StepSubject};
 
+use crate::model::geometry::between;
 use crate::model::{Hue, Layout, MarkSource, Point};
 
 /// Time from the worker to the store.
@@ -96,11 +97,10 @@ impl Flight {
         let ((begins, from), (ends, to)) = (all[next - 1], all[next]);
         let share = elapsed.saturating_sub(begins).as_micros() as f64
             / ends.saturating_sub(begins).as_micros() as f64;
-        let between = |from: f64, to: f64| from + (to - from) * share;
         let pose = Pose {
-            way: between(from.way, to.way),
-            beyond: between(from.beyond, to.beyond),
-            opacity: between(from.opacity, to.opacity),
+            way: between(from.way, to.way, share),
+            beyond: between(from.beyond, to.beyond, share),
+            opacity: between(from.opacity, to.opacity, share),
         };
         Some(Self { write: write.index, pose, has_arrived: elapsed >= TRAVEL })
     }
@@ -131,7 +131,9 @@ impl FlightPath {
 
     /// Returns the middle of the write in a pose.
     pub(crate) fn place(&self, pose: Pose) -> Point {
-        let between = |from: f64, to: f64| from + (to - from) * pose.way;
-        Point { x: between(self.from.x, self.to.x), y: between(self.from.y, self.to.y) + pose.beyond }
+        Point {
+            x: between(self.from.x, self.to.x, pose.way),
+            y: between(self.from.y, self.to.y, pose.way) + pose.beyond,
+        }
     }
 }

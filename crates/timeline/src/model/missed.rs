@@ -18,7 +18,7 @@ impl Missed {
     /// Returns `None` if the fault has hit something, or if the run was stopped before its time.
     pub(crate) fn of(facts: &Facts, topology: &Topology, fault: FaultId) -> Option<Self> {
         let planned = topology.faults.get(usize::from(fault.0))?;
-        let (from, has_started) = match facts.blocks.iter().find(|block| block.fault == fault) {
+        let (from, has_started) = match facts.block(fault) {
             Some(block) if block.target == FaultTarget::NotFound => (block.from, true),
             None if planned.after.is_some() => (SimTime::ZERO, false),
             Some(_) | None => return None,

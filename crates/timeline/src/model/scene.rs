@@ -113,8 +113,12 @@ impl<'a> Scene<'a> {
         self.until.is_none() && effect.is_some_and(|effect| effect.role == FaultRole::None)
     }
 
+    pub(crate) fn has_step(&self, process: ProcessId, at: SimTime) -> bool {
+        self.focus.is_some_and(|focus| focus.has_step(process, at))
+    }
+
     /// Returns true if the scene has every detail, or a step at this event.
     pub(crate) fn shows(&self, process: ProcessId, at: SimTime) -> bool {
-        self.detail == Detail::All || self.steps().iter().any(|step| (step.process, step.at) == (process, at))
+        self.detail == Detail::All || self.has_step(process, at)
     }
 }

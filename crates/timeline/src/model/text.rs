@@ -129,7 +129,7 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         writeln!(text, "step {}: {}", badge.step + 1, point(&badge.centre))?;
     }
     for block in &layout.blocks {
-        let id = scene.topology.faults.get(usize::from(block.fault.0)).map_or("?", |fault| &*fault.id);
+        let id = &scene.topology.fault(block.fault).id;
         writeln!(text, "fault {id} {}: {}", block.kind.name(), rect(&block.main))?;
         if let Some(handle) = &block.handle {
             writeln!(text, "  handle {}", point(handle))?;

@@ -38,7 +38,7 @@ impl FaultDrag {
         let (from, until, plus) = match Missed::of(&run.facts, &run.topology, fault) {
             Some(missed) => (missed.from, missed.until, if missed.has_started { plus } else { None }),
             None => {
-                let block = run.facts.blocks.iter().find(|block| block.fault == fault)?;
+                let block = run.facts.block(fault)?;
                 (block.planned_start(&run.topology), block.until, plus)
             }
         };

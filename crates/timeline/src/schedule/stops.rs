@@ -83,10 +83,8 @@ fn successions(run: &Run) -> Vec<Failover> {
 /// Returns the election that is a step, as if the last fault before its campaign had crashed the old leader.
 fn election(run: &Run) -> Option<Failover> {
     let (steps, terms) = (&run.focus.steps, &run.facts.leader_terms);
-    let (old, new) = terms
-        .iter()
-        .zip(terms.iter().skip(1))
-        .find(|(_, new)| steps.iter().any(|step| step.process == new.process && step.at == new.from))?;
+    let (old, new) =
+        terms.iter().zip(terms.iter().skip(1)).find(|(_, new)| run.focus.has_step(new.process, new.from))?;
     let campaign =
         run.facts.campaigns.iter().find(|won| won.process == new.process && won.until == Some(new.from))?;
     steps.iter().rev().filter(|step| step.at <= campaign.from).find_map(|step| {
@@ -141,7 +139,7 @@ fn sending(run: &Run, write: usize, since: SimTime) -> String {
         return format!("{} {noun} is still on its way{with}.", possessive(worker));
     }
     let wakes_up = run.facts.blocks.iter().any(|block| {
-        let is_pause = run.topology.faults[usize::from(block.fault.0)].kind.stops_processes();
+        let is_pause = run.topology.fault(block.fault).kind.stops_processes();
         is_pause
             && block.affects(write.worker, host)
             && block.until.is_some_and(|until| (since..=write.sent).contains(&until))

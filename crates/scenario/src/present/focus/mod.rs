@@ -136,6 +136,11 @@ impl Focus {
         );
     }
 
+    /// Returns true if a step is about this process at this instant.
+    pub fn has_step(&self, process: ProcessId, at: SimTime) -> bool {
+        self.steps.iter().any(|step| (step.process, step.at) == (process, at))
+    }
+
     /// Adds processes to those that take part.
     pub fn include(&mut self, processes: Vec<ProcessId>) {
         self.processes.extend(processes);

@@ -128,7 +128,7 @@ fn arrow(run: &Run, event: &Event) -> Option<Arrow> {
                 None => at_record(&facts.leases, of, |lease| lease.record)?,
             };
             let server = lease.deadlines.first().map(|deadline| deadline.server);
-            Some((server.or_else(|| single_server(run))?, ArrowHead::Answer, who))
+            Some((server.or_else(|| run.topology.only_server())?, ArrowHead::Answer, who))
         }
         EventKind::Renewed => {
             let mut leases = granted_before(run, of);
@@ -140,7 +140,7 @@ fn arrow(run: &Run, event: &Event) -> Option<Arrow> {
             let lease =
                 granted_before(run, of).find(|lease| lease.end_record == of && lease.worker == who)?;
             let server = lease.deadlines.last().map(|deadline| deadline.server);
-            Some((who, ArrowHead::Done, server.or_else(|| single_server(run))?))
+            Some((who, ArrowHead::Done, server.or_else(|| run.topology.only_server())?))
         }
         EventKind::Claimed
         | EventKind::WriteAccepted
@@ -189,12 +189,6 @@ fn of_incident(who: ProcessId, what: &IncidentKind) -> Option<Arrow> {
         | IncidentKind::RecoveredEntry { store, .. } => Some((who, ArrowHead::Done, *store)),
         _ => None,
     }
-}
-
-/// Returns the lock server if there is exactly one.
-fn single_server(run: &Run) -> Option<ProcessId> {
-    let mut servers = run.topology.group(Group::LockService);
-    servers.next().filter(|_| servers.next().is_none()).map(|member| member.process)
 }
 
 /// Breaks a text into lines.

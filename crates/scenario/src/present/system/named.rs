@@ -24,9 +24,8 @@ pub struct EntryInQuestion {
 /// Returns the entry of a request for a lock that a step's new leader inherits, lacks or wins with.
 pub fn entry_in_question(run: &Run) -> Option<EntryInQuestion> {
     let steps = &run.focus.steps;
-    let is_step = |process, at| steps.iter().any(|step| (step.process, step.at) == (process, at));
     let new_leader =
-        run.facts.leader_terms.iter().skip(1).find(|term| is_step(term.process, term.from))?.from;
+        run.facts.leader_terms.iter().skip(1).find(|term| run.focus.has_step(term.process, term.from))?.from;
     let decision = |step: &FocusStep| match step.log_event? {
         LogEvent::Lacked { entry, .. } => Some((0, entry, step.at)),
         LogEvent::Replaced { entry } => Some((1, entry, step.at)),

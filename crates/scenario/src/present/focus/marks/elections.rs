@@ -18,9 +18,7 @@ impl Marks<'_> {
         let run = self.run;
         let terms = run.facts.leader_terms.iter().enumerate();
         let in_range = terms.filter(|(_, term)| (run.focus.from..=run.focus.to).contains(&term.from));
-        let is_step = |term: &LeaderTerm| {
-            run.focus.steps.iter().any(|step| (step.process, step.at) == (term.process, term.from))
-        };
+        let is_step = |term: &LeaderTerm| run.focus.has_step(term.process, term.from);
         let elections =
             in_range.filter_map(|(index, term)| Some((index, term, vote_behind(run, term.record)?)));
         let Some((index, term, vote)) = elections.min_by_key(|(_, term, _)| !is_step(term)) else {
@@ -61,8 +59,7 @@ impl Marks<'_> {
     pub(super) fn stale_read(&mut self) -> bool {
         let run = self.run;
         let is_step = |read: &StaleRead<'_>| {
-            run.topology.kind_of(read.server).is_none()
-                && run.focus.steps.iter().any(|step| (step.process, step.at) == (read.server, read.at))
+            run.topology.kind_of(read.server).is_none() && run.focus.has_step(read.server, read.at)
         };
         let Some(read) = run.facts.stale_reads().find(is_step) else { return false };
         let misjudged = read.misjudged.map(|write| run.facts.writes_before(write).len());

@@ -53,9 +53,8 @@ impl Marks<'_> {
     /// Adds the write whose key or marker decided about a later one.
     pub(super) fn keys(&mut self) {
         let run = self.run;
-        let has_step =
-            |process, at| run.focus.steps.iter().any(|step| (step.process, step.at) == (process, at));
-        for incident in run.facts.incidents.iter().filter(|incident| has_step(incident.process, incident.at))
+        for incident in
+            run.facts.incidents.iter().filter(|incident| run.focus.has_step(incident.process, incident.at))
         {
             if let IncidentKind::Replayed { store, item, .. } = incident.what
                 && run.topology.check_of(store) == Check::IdempotencyKey
@@ -64,7 +63,9 @@ impl Marks<'_> {
                 self.add_write(first, WriteRole::StoresKey);
             }
         }
-        for entry in run.facts.expired_entries.iter().filter(|entry| has_step(entry.store, entry.at)) {
+        for entry in
+            run.facts.expired_entries.iter().filter(|entry| run.focus.has_step(entry.store, entry.at))
+        {
             let EntryKind::IdempotencyKey(item) = entry.kind else { continue };
             let Some(first) = run.facts.write_of_item(entry.store, item, entry.replaced) else { continue };
             let is_marker = run.facts.is_marker(entry, &run.topology);
