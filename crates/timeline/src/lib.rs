@@ -27,6 +27,7 @@ pub mod svg;
 mod tests;
 
 pub use build::{layout, layout_in, layout_of_run, layout_of_run_in};
+pub use document::text::count as with_commas;
 pub use lanes::{Geometry, lanes_of_fault};
 pub use model::{
     Arrow, BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, Chip,

@@ -1,7 +1,7 @@
 //! Describes what a failover does to the leases.
 
-use document::text::{length, possessive};
-use judge::facts::{Facts, Failover, LeaseFate, Succession};
+use document::text::possessive;
+use judge::facts::{Facts, Failover, LeaseFate};
 use judge::world::topology::Topology;
 
 /// Describes the fate of each lease. Each sentence follows a space.

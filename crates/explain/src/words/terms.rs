@@ -14,7 +14,7 @@ pub use stores::{CheckWords, StoreCheck as Check};
 
 use super::sentence::Phrase;
 use crate::words::effects::repeats;
-use crate::words::phrases::{effect_words, quantity};
+use crate::words::phrases::effect_words;
 
 /// The words of a run's pictures.
 #[derive(Clone, Debug, Default, PartialEq)]

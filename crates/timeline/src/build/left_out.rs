@@ -3,7 +3,7 @@
 use document::text::join_words;
 use kernel::ProcessId;
 use scenario::Group;
-use scenario::facts::{Block, FaultTarget};
+use scenario::facts::Block;
 
 use crate::build::builder::LayoutBuilder;
 use crate::build::steps::is_in_view;

@@ -7,7 +7,6 @@ mod shared_lanes;
 
 use document::model::Shape;
 use kernel::ProcessId;
-use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
 pub use self::geometry::Geometry;

@@ -1,6 +1,5 @@
 //! Rows above the bars of a lane: one for each fault, and one for a wrong clock.
 
-use document::model::FaultKind;
 use kernel::{HostId, ProcessId};
 use scenario::facts::{Block, FaultTarget};
 use scenario::{Group, Member};

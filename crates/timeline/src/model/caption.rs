@@ -2,13 +2,12 @@
 
 use document::text::token;
 use kernel::{ProcessId, SimTime};
-use scenario::Group;
-use scenario::facts::{FaultTarget, RowState, RowStep, ServerRole};
+use scenario::facts::{RowState, RowStep, ServerRole};
+use scenario::{Group, Member};
 
 use crate::model::fault_sides::hits_directly;
 use crate::model::{Detail, LockLane, Scene};
 use document::model::Shape;
-use scenario::Member;
 
 /// Returns the state of a process at an instant, such as "holds · token 7"; empty if there is
 /// nothing to report.

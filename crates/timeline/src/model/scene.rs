@@ -1,10 +1,10 @@
 //! The input of a layout.
 
 use document::ClockTime;
-use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
+use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime};
 use scenario::facts::{Facts, Write};
 use scenario::focus::FocusMark;
-use scenario::terms::{StoreTerms, Terms};
+use scenario::terms::Terms;
 use scenario::{FaultRole, Focus, FocusStep, Run, Tone, Topology, WaitPart};
 
 use crate::model::{Detail, Frame, View};

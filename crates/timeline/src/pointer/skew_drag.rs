@@ -6,7 +6,7 @@ use document::{FaultKey, HostKey, Path};
 use kernel::{FaultId, HostId, Span};
 use scenario::Run;
 
-use crate::model::{Scene, round_step};
+use crate::model::round_step;
 use crate::pointer::{Edit, duration};
 
 /// A drag of a skew's size, with the size from before the drag.

@@ -4,7 +4,6 @@ use document::text::{possessive, token};
 use kernel::SimTime;
 use scenario::facts::{Failover, Succession, WriteKind, failovers};
 use scenario::system::Stage;
-use scenario::terms::StoreTerms;
 use scenario::{FocusStep, Run, StepSubject, system};
 
 use super::Caption;

@@ -1,15 +1,10 @@
 //! The headline of a simulation that spent its budget.
 
 use actors::types::SimTypes;
-use document::model::Scenario;
-use judge::assessment::Assessor;
-use judge::facts::Facts;
-use judge::verdict::{Activity, Verdict};
 use judge::world::topology::Topology;
 use kernel::{SimTime, Trace};
 
 use super::{Headline, Tone};
-use crate::words::explanation::estimated_headline;
 use crate::words::phrases::instant;
 
 /// Returns the headline of a simulation that spent its budget. Names the process with the most

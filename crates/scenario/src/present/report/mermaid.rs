@@ -10,7 +10,7 @@ use document::model::EventKind;
 use document::text::{instant, words};
 use explain::words::events::Event;
 use judge::facts::{IncidentKind, Lease};
-use judge::world::topology::{Group, Member};
+use judge::world::topology::Member;
 use kernel::{HostId, Map, ProcessId, RecordId};
 
 use crate::present::run::Run;

@@ -7,7 +7,7 @@ use judge::world::topology::Group;
 use kernel::{ProcessId, SimTime};
 
 use super::named::entry_in_question;
-use super::{LogEntry, Moment, Node, ServerView, SystemView, entry_name, servers};
+use super::{Moment, Node, entry_name, servers};
 use crate::present::run::Run;
 
 /// Number of entries at the end of a log that a table contains, and on each side of the entry in question.
