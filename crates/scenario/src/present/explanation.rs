@@ -21,6 +21,12 @@ use kernel::{RecordId, SimTime, Span, Trace};
 use super::focus::{FaultEffect, Focus, FocusStep, WaitPart};
 use super::run::Run;
 
+/// Returns the text that [`Run::explain`] gives to [`Headline::because`]. It names the faults and settings without which
+/// the first sentence of the headline would be false.
+pub fn causes(run: &Run) -> String {
+    Explanation::tested(run).map_or_else(|| run.headline.because.clone(), |tested| tested.headline.because)
+}
+
 impl Run {
     /// Says what has changed since the run `before` an edit, in one or two sentences with at most 30 words: the first
     /// deciding event that differs, and the earlier result. Simulates nothing. Returns `None` if one of the simulations

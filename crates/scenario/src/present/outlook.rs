@@ -5,16 +5,14 @@ use explain::outlook::{Outlook, SearchResult};
 use explain::words::events::{Headline, Tone};
 use explain::words::verdict::longer_run;
 
-use super::explanation::Explanation;
+use super::explanation::causes;
 use super::run::Run;
 
 impl Run {
     /// Returns the headline with tested causes, and with the tone and the sentences that follow from other runs.
     pub fn headline_with(&self, outlook: &Outlook) -> Headline {
         let (tone, outlook) = self.tone_and_outlook(outlook, self.headline.tone);
-        let because = Explanation::tested(self)
-            .map_or_else(|| self.headline.because.clone(), |tested| tested.headline.because);
-        Headline { tone, outlook, because, ..self.headline.clone() }
+        Headline { tone, outlook, because: causes(self), ..self.headline.clone() }
     }
 
     /// Returns [`Headline::tone`] and [`Headline::outlook`] for a run that has the tone `own` without these results.

@@ -2,7 +2,7 @@
 
 use document::Document;
 use fencepost_tests::explained::runs;
-use fencepost_tests::layouts::{label_defects, texts};
+use fencepost_tests::layouts::label_defects;
 use fencepost_tests::played;
 use kernel::SimTime;
 use scenario::focus::{IncidentRole, LeaseEvent, MarkSubject, WriteRole};

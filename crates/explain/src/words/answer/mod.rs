@@ -114,11 +114,11 @@ fn idleness(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> Phrase
     name.then(what).then(if outlasts_run { " before the run ends" } else { "" })
 }
 
-/// Labels the place at which the runs with and without a fault part.
-pub fn parting_label(run: &Assessor<'_>, fault: FaultId, Parting { entry, is_own }: Parting) -> String {
+/// Labels the place at which the runs with and without a fault part: with the fault's name, and with a pronoun.
+pub fn parting_labels(run: &Assessor<'_>, fault: FaultId, Parting { entry, is_own }: Parting) -> [String; 2] {
     let name = fault_name(run.activity.topology, run.activity.facts, fault);
     let (run_word, event) = (if is_own { "with" } else { "without" }, Contrasts::of(run).event(entry));
-    format!("{run_word} {name}: {event}")
+    [format!("{run_word} {name}: {event}"), format!("{run_word} it: {event}")]
 }
 
 pub fn circumstance_text(run: &Assessor<'_>, circumstance: Circumstance) -> String {

@@ -32,8 +32,8 @@ impl FaultEffect {
                 effect.role = test.role;
                 effect.text = answer::of_fault(run.assessor, test);
                 effect.difference = test.comparison.parting.map(|parting| {
-                    let text = answer::parting_label(run.assessor, test.fault, parting);
-                    FaultDifference { at: parting.entry.at, process: parting.entry.process, text }
+                    let [text, short_text] = answer::parting_labels(run.assessor, test.fault, parting);
+                    FaultDifference { at: parting.entry.at, process: parting.entry.process, text, short_text }
                 });
             } else if attribution.is_tested && !has_target {
                 effect.role = FaultRole::None;
@@ -60,6 +60,8 @@ pub struct FaultDifference {
     pub at: SimTime,
     /// Worker whose lease, hold or write differs.
     pub process: ProcessId,
-    /// The event in a few words: "without W1's pause: W1 writes".
+    /// Label for a picture: "without W1's pause: W1 writes".
     pub text: String,
+    /// The same label without the name of the fault: "without it: W1 writes".
+    pub short_text: String,
 }

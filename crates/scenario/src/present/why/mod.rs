@@ -10,5 +10,6 @@ pub use explain::deciding_clock::{ClockOwner, DecidingClock};
 
 pub use self::clocks::{deciding_clock, deciding_process, skew_reason, stops_by_wall};
 pub use self::flaw::flaw;
+pub use crate::present::explanation::causes;
 pub use chain::{Link, Why, why};
 pub use counterfactuals::{Counterfactual, Difference, otherwise};
