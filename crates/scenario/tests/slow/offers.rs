@@ -147,8 +147,8 @@ fn every_alternative_gives_a_valid_document() {
         let baseline: Run = simulate(&document.scenario().expect("the story is valid"));
         for other in otherwise(&document, &baseline) {
             holds(story.name, &other.what, &document, |edited| {
-                for (path, value) in &other.edits {
-                    edited.set(path, value).expect("the edit is offered");
+                for edit in &other.edits {
+                    edited.set(&edit.path, &edit.value).expect("the edit is offered");
                 }
             });
         }
