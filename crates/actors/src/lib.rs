@@ -9,7 +9,7 @@ mod actor;
 mod background_writer;
 mod clients;
 mod grant_checker;
-mod library;
+
 mod sidecar;
 mod steps;
 mod sweeper;
@@ -19,10 +19,10 @@ mod worker;
 pub use actor::Actor;
 pub use background_writer::BackgroundWriter;
 pub use grant_checker::{GrantChecker, GrantCheckerConfig};
-pub use library::{LibraryBehavior, SecondAcquire};
 pub use sidecar::{LockStatus, Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
 pub use steps::{run_until, step};
 pub use sweeper::{HeldBack, Sweeper, SweeperConfig, SweeperNote, WatchedWorkers};
+pub use worker::SecondAcquire;
 pub use worker::{
     FailureAction, LockHandle, Op, Restart, Schedule, StopReason, TimeoutAction, ViaSidecar, Worker,
     WorkerConfig, WorkerNote, WorkerTimer,

@@ -8,7 +8,6 @@ use std::rc::Rc;
 use kernel::{Input, Now, Outbox, ProcessId, Rng, StartReason};
 use locks::{ClientEvent, ClockReading, GrantId, Key, Token};
 
-use crate::LibraryBehavior;
 use crate::clients::{ForClient, client_of, first_request, for_client};
 use crate::types::{Msg, SimTypes, Timer};
 
@@ -96,7 +95,6 @@ pub struct SidecarConfig {
     pub worker: ProcessId,
     /// Lock clients, one for each lock of the worker.
     pub clients: Vec<Rc<locks::ClientConfig>>,
-    pub library: LibraryBehavior,
 }
 
 /// Acquires and renews the locks of a worker.
@@ -111,8 +109,7 @@ pub struct Sidecar {
 
 impl Sidecar {
     pub fn new(config: Rc<SidecarConfig>) -> Self {
-        let clients: Vec<locks::Client> =
-            config.clients.iter().map(|client| config.library.client(client, 0)).collect();
+        let clients: Vec<locks::Client> = config.clients.iter().map(|client| client.client(0)).collect();
         Self {
             reported: vec![(None, LockStatus::default()); clients.len()],
             clients,
@@ -124,7 +121,7 @@ impl Sidecar {
     pub(crate) fn start(&self, start: StartReason, mut rng: Rng) -> Self {
         let mut fresh = Self { start, ..Self::new(self.config.clone()) };
         for (index, config) in self.config.clients.iter().enumerate() {
-            fresh.clients[index] = self.config.library.client(config, first_request(index as u8, &mut rng));
+            fresh.clients[index] = config.client(first_request(index as u8, &mut rng));
         }
         fresh
     }

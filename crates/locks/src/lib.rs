@@ -44,7 +44,9 @@ pub use client::{Client, ClientConfig, ClientTimer, ClientTypes, majority};
 pub use kinds::*;
 pub use names::{EntrySummary, Logged};
 pub use note::{Acquired, ClockReading, DeadlineBasis, EndReason, Freed, Granted, Note, ServerNote};
-pub use policy::{Anchor, Backoff, ClientDefaults, ClockKind, GiveUp, LossAction, LostClaim, Policy, Wait};
+pub use policy::{
+    Anchor, Backoff, ClientDefaults, ClockKind, GiveUp, LossAction, LostClaim, Policy, RenewalsEnd, Wait,
+};
 
 use std::fmt;
 use std::rc::Rc;

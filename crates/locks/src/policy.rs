@@ -120,6 +120,18 @@ pub struct ClientDefaults {
     pub retransmit: bool,
 }
 
+/// Time from which on a holder sends no renewal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RenewalsEnd {
+    /// It renews however late it is.
+    Never,
+    /// It ends its renewals for good when its lease has ended on this clock. The worker is not told.
+    WithLease(ClockKind),
+    /// A renewal can be late, as after a pause. The first error after the end of the lease is final. A holder of a
+    /// Consul lock still learns of the end of its session.
+    WithLeaseAfterFailure,
+}
+
 /// Behavior of a client library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Policy {
@@ -186,6 +198,13 @@ pub struct Policy {
     pub on_lost_claim: LostClaim,
     /// Worker under whose name the client claims the lock. `None`: each claim has a name of its own.
     pub identity: Option<ProcessId>,
+    pub renewals_end: RenewalsEnd,
+    /// True if renewals go to one server until that refuses them or answers with an error.
+    pub stays_with_silent_server: bool,
+    /// True if the client reports the lock as taken once each server has failed to answer its request for it.
+    pub skips_after_failure: bool,
+    /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
+    pub deletes_free_key: bool,
 }
 
 impl Policy {
@@ -224,5 +243,9 @@ impl Policy {
         has_new_identity: false,
         on_lost_claim: LostClaim::Release,
         identity: None,
+        renewals_end: RenewalsEnd::Never,
+        stays_with_silent_server: false,
+        skips_after_failure: false,
+        deletes_free_key: false,
     };
 }

@@ -23,10 +23,10 @@ use self::interrupted_write::InterruptedWrite;
 pub use self::lock_handle::{LockHandle, ViaSidecar};
 pub use self::program::Op;
 use self::run::Waiting;
+pub use self::second_acquire::SecondAcquire;
 use self::starts::Starts;
 pub use self::starts::{Restart, Schedule};
 use self::task::Task;
-use crate::LibraryBehavior;
 use crate::clients::{client_of, first_request};
 use crate::sidecar::SidecarMsg;
 use crate::types::{Msg, SimTypes, Timer};
@@ -88,7 +88,9 @@ pub struct WorkerConfig {
     pub release_on_terminate: bool,
     /// Lock clients, one for each lock that the program acquires.
     pub clients: Vec<Rc<locks::ClientConfig>>,
-    pub library: LibraryBehavior,
+    /// True if a worker that is asked to stop finishes its current task first.
+    pub finishes_task_after_sigterm: bool,
+    pub second_acquire: SecondAcquire,
     /// Sidecar that runs the lock clients; `None` if they run in the worker's process.
     pub sidecar: Option<ProcessId>,
     /// Stores, each with the index of the client whose lock protects the store.
@@ -262,7 +264,7 @@ impl Worker {
     pub fn new(config: Rc<WorkerConfig>) -> Self {
         let clients = config.clients.iter().map(|client| match config.sidecar {
             Some(sidecar) => LockHandle::ViaSidecar(ViaSidecar::new(sidecar, client.lock.clone())),
-            None => LockHandle::Own(config.library.client(client, 0)),
+            None => LockHandle::Own(client.client(0)),
         });
         Self {
             clients: clients.collect(),
@@ -295,7 +297,7 @@ impl Worker {
         fresh.journals = journals(&self.config, fresh.next_id);
         for (index, config) in self.config.clients.iter().enumerate() {
             if let LockHandle::Own(client) = &mut fresh.clients[index] {
-                *client = self.config.library.client(config, first_request(index as u8, &mut rng));
+                *client = config.client(first_request(index as u8, &mut rng));
             }
         }
         fresh

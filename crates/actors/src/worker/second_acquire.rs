@@ -4,8 +4,21 @@ use kernel::{Now, Outbox};
 
 use super::run::Waiting;
 use super::{Op, StopReason, Worker, WorkerNote};
-use crate::SecondAcquire;
 use crate::types::SimTypes;
+
+/// Result of a request for a lock that the worker holds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum SecondAcquire {
+    /// It succeeds, and one release frees the lock.
+    #[default]
+    Returns,
+    /// It succeeds, and needs a release of its own.
+    Counts,
+    /// It fails, and the worker stops.
+    Fails,
+    /// It waits for the end of the worker's own grant.
+    Waits,
+}
 
 impl Worker {
     /// Returns true if this pass through the program has acquired a lock, and the client still has it.
@@ -16,7 +29,7 @@ impl Worker {
     /// Asks for a held lock. Returns true if the program goes on.
     pub(super) fn acquire_again(&mut self, index: usize, now: Now, out: &mut impl Outbox<SimTypes>) -> bool {
         let lock = self.clients[index].lock().clone();
-        match self.config.library.second_acquire {
+        match self.config.second_acquire {
             result @ (SecondAcquire::Returns | SecondAcquire::Counts) => {
                 if let Some(grant) = &mut self.grants[index] {
                     grant.count = grant.count.saturating_add(u32::from(result == SecondAcquire::Counts));

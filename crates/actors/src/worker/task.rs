@@ -23,7 +23,7 @@ impl Worker {
         let is_idle = self.task == Task::None
             || self.waiting.is_before_program()
             || matches!(self.waiting, Waiting::Lock(_) | Waiting::Stopped | Waiting::Done);
-        if is_idle || !self.config.library.finishes_task_after_sigterm {
+        if is_idle || !self.config.finishes_task_after_sigterm {
             return self.shut_down(StopReason::Terminated, now, out);
         }
         self.task = Task::Last;

@@ -15,8 +15,7 @@ use crate::advice::remedies::{Remedy, RemedyKind};
 use crate::advice::risks::Risk;
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
-pub use crate::model::requires_tokens;
-use crate::model::{Scenario, Store, Worker};
+use crate::model::{Scenario, Store, Worker, requires_tokens};
 pub use format::advice::{Level, Rule};
 use format::base::{Path, Problem, skip_invalid};
 

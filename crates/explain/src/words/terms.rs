@@ -142,7 +142,7 @@ impl Terms {
         };
         let uses_tokens = |store: &Store| match store.properties().check {
             Check::Grant => scenario.lock.connection().is_none(),
-            _ => store.checks_nothing() || document::lint::requires_tokens(store),
+            _ => store.checks_nothing() || document::model::requires_tokens(store),
         };
         let service = service(scenario);
         let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());

@@ -1,7 +1,6 @@
 //! The edits of several remedies that are applied together.
 
-use document::lint::requires_tokens;
-use document::model::{Scenario, Worker, ends_with_repeat};
+use document::model::{Scenario, Worker, ends_with_repeat, requires_tokens};
 use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
 use document::{Document, ValueChange, skip_invalid};
 use kernel::Span;

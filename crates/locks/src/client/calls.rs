@@ -305,7 +305,7 @@ impl Client {
         }
         let servers = self.config.servers.len();
         let goes_round = call.purpose == Purpose::CleanUp && call.failures > 0;
-        let stays = self.stays_with_silent_server
+        let stays = self.config.policy.stays_with_silent_server
             && call.purpose == Purpose::KeepAlive
             && failure == Failure::Timeout;
         if self.config.servers[self.server] == call.server && !goes_round && !stays {
@@ -316,7 +316,7 @@ impl Client {
             matches!((call.purpose, failure), (Purpose::Try(_), Failure::Refused | Failure::Timeout));
         self.unanswered_tries += usize::from(is_unanswered_try);
         match call.purpose {
-            Purpose::Try(_) if self.skips_after_failure && self.unanswered_tries >= servers => {
+            Purpose::Try(_) if self.config.policy.skips_after_failure && self.unanswered_tries >= servers => {
                 self.unanswered_tries = 0;
                 self.state = ClientState::BackingOff;
                 return self.events.push_back(ClientEvent::Taken);

@@ -1,5 +1,6 @@
 //! The held lock: renewal, stop time and jeopardy.
 
+use crate::RenewalsEnd;
 use kernel::{Mono, Now, Outbox, Span};
 
 use super::calls::{Call, Failure};
@@ -21,16 +22,6 @@ pub(super) struct Held {
     pub(super) in_jeopardy: bool,
     /// The renewals have failed for good. The client only asks whether it still holds the lock.
     pub(super) only_monitors: bool,
-}
-
-/// Time from which on a holder sends no renewal.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum RenewalsEnd {
-    /// It renews however late it is.
-    Never,
-    WithLease(ClockKind),
-    /// A renewal can be late, as after a pause. The first error after the end of the lease is final.
-    WithLeaseAfterFailure,
 }
 
 impl Client {
@@ -98,7 +89,7 @@ impl Client {
             ClockKind::Monotonic => now.mono > from.mono + self.ttl,
             ClockKind::Wall => now.wall > from.wall + self.ttl,
         };
-        match self.renewals_end {
+        match self.config.policy.renewals_end {
             RenewalsEnd::Never | RenewalsEnd::WithLeaseAfterFailure => false,
             RenewalsEnd::WithLease(clock) => has_lease_ended(clock),
         }
@@ -107,7 +98,7 @@ impl Client {
     /// Returns true if this failure of a renewal ends the renewals. A timeout never does: the library would still wait
     /// for the answer. The requests to all servers together stand for one attempt.
     pub(super) fn is_last_failure(&self, failure: Failure, now: Now) -> bool {
-        self.renewals_end == RenewalsEnd::WithLeaseAfterFailure
+        self.config.policy.renewals_end == RenewalsEnd::WithLeaseAfterFailure
             && failure != Failure::Timeout
             && self.failures as usize >= self.config.servers.len()
             && now.mono > self.lease_start(now) + self.ttl
@@ -390,7 +381,7 @@ impl Client {
     pub(super) fn leave_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
         self.stop_holding(why, out);
         self.forget(out);
-        if self.deletes_free_key
+        if self.config.policy.deletes_free_key
             && let Some(request) = self.kind.protocol().delete_if_free(&self.config.lock)
         {
             out.send(self.config.servers[self.server], request.msg(self.next_id));

@@ -16,10 +16,10 @@ use std::rc::Rc;
 use kernel::{Input, MachineTypes, Mono, Now, Outbox, ProcessId, Span, Wall};
 
 use self::calls::{Call, QueuedResend};
-use self::hold::{Held, RenewalsEnd};
+use self::hold::Held;
 use crate::kinds::{ClientKind, ClientMessage};
 use crate::{
-    ClientEvent, ClockKind, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request,
+    ClientEvent,  ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request,
     Token, Wait,
 };
 
@@ -82,10 +82,7 @@ impl ClientConfig {
             refusals: 0,
             renewal_errors: 0,
             is_renewing: true,
-            renewals_end: RenewalsEnd::Never,
-            stays_with_silent_server: false,
-            skips_after_failure: false,
-            deletes_free_key: false,
+
             unanswered_tries: 0,
             held: None,
             held_since: Mono::default(),
@@ -162,11 +159,7 @@ pub struct Client {
     renewal_errors: usize,
     /// False if the client has ended its renewals because the worker shuts down.
     is_renewing: bool,
-    renewals_end: RenewalsEnd,
-    /// True if a renewal without an answer is repeated at the same server.
-    stays_with_silent_server: bool,
-    skips_after_failure: bool,
-    deletes_free_key: bool,
+
     /// Number of requests for the lock that have failed since the last answer.
     unanswered_tries: usize,
     held: Option<Held>,
@@ -192,31 +185,6 @@ pub struct Client {
 }
 
 impl Client {
-    /// Makes a holder end its renewals for good when its lease has ended by its own count. The worker is not told.
-    pub fn never_renew_expired_lease(&mut self) {
-        self.renewals_end = RenewalsEnd::WithLease(ClockKind::Monotonic);
-    }
-    /// Does the same as [`Client::never_renew_expired_lease`], by the wall clock.
-    pub fn never_renew_lease_expired_by_wall_clock(&mut self) {
-        self.renewals_end = RenewalsEnd::WithLease(ClockKind::Wall);
-    }
-    /// Does the same as [`Client::never_renew_expired_lease`], but only when a renewal fails with an error. A holder
-    /// of a Consul lock still learns of the end of its session.
-    pub fn never_retry_expired_lease(&mut self) {
-        self.renewals_end = RenewalsEnd::WithLeaseAfterFailure;
-    }
-    /// Makes the client send its renewals to one server until that refuses them or answers with an error.
-    pub fn stay_with_silent_server(&mut self) {
-        self.stays_with_silent_server = true;
-    }
-    /// Makes the client report [`ClientEvent::Taken`] once each server has failed to answer its request for the lock.
-    pub fn skip_after_failure(&mut self) {
-        self.skips_after_failure = true;
-    }
-    /// Makes a client of Consul delete the key after it has released or lost the lock, unless another one holds it.
-    pub fn delete_free_key(&mut self) {
-        self.deletes_free_key = true;
-    }
     /// Removes and returns the oldest event that the worker has not seen.
     pub fn next_event(&mut self) -> Option<ClientEvent> {
         self.events.pop_front()
@@ -355,15 +323,7 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        let Self { renewals_end, stays_with_silent_server, skips_after_failure, deletes_free_key, .. } =
-            *self;
-        *self = Self {
-            renewals_end,
-            stays_with_silent_server,
-            skips_after_failure,
-            deletes_free_key,
-            ..self.config.client(self.next_id)
-        };
+        *self = self.config.client(self.next_id);
     }
 
     fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
@@ -410,14 +370,7 @@ impl Client {
     /// Calls the service's client state machine.
     fn protocol<T>(&mut self, now: Now, ask: impl FnOnce(&mut dyn ClientProtocol, Context<'_>) -> T) -> T {
         let ClientConfig { me, lock, policy, .. } = &*self.config;
-        let cx = Context {
-            me: *me,
-            lock,
-            policy,
-            unique: self.next_id,
-            now,
-            deletes_free_key: self.deletes_free_key,
-        };
+        let cx = Context { me: *me, lock, policy, unique: self.next_id, now };
         ask(self.kind.protocol(), cx)
     }
 

@@ -135,8 +135,6 @@ pub(crate) struct Context<'a> {
     pub unique: u64,
     /// Current readings of the host's clocks.
     pub now: Now,
-    /// True if a release also deletes the key, unless another client holds it by then.
-    pub deletes_free_key: bool,
 }
 
 impl Context<'_> {

@@ -123,7 +123,7 @@ impl crate::client::ClientProtocol for Protocol {
                 Step::LeaseGone
             }
             // `Destroy` reads the key first, so a client that waits for it is usually faster.
-            (Purpose::Release, Reply::Released(_)) if cx.deletes_free_key => {
+            (Purpose::Release, Reply::Released(_)) if cx.policy.deletes_free_key => {
                 Step::Release(request(Request::Get { key: cx.lock.clone() }))
             }
             (Purpose::Release, Reply::Got(None)) => {

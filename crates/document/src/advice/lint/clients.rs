@@ -38,7 +38,7 @@ impl Linter<'_> {
         let first = self.scenario.worker.iter().find_map(|worker| {
             let outdated = worker.client?.product().outdated.as_ref()?;
             let path = Path::worker(&worker.name, WorkerKey::CLIENT);
-            (!self.document.states(self.scenario, worker, outdated.unless)).then_some((path, outdated.text))
+            (!self.document.states(worker, outdated.unless)).then_some((path, outdated.text))
         });
         if let Some((path, text)) = first {
             self.find(Rule::OlderVersion, &path, text.to_owned(), &[]);

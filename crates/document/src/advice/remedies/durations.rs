@@ -115,7 +115,7 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
         (ttl.scaled(1, 2), rounded_down(ttl.scaled(1, 3)), rounded_down(ttl.scaled(1, 5)));
     // The defaults of a preset follow the lease by themselves, unless they are settings.
     let document = edits.document;
-    let states = |client: &Client<'_>, key| document.states(client.scenario, client.worker, key);
+    let states = |client: &Client<'_>, key| document.states(client.worker, key);
     edits.workers(WorkerKey::RENEW_EVERY, &text(third), &|client| {
         let is_fixed = client.renew.every.is_some()
             && client

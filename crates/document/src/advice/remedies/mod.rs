@@ -142,7 +142,7 @@ impl Document {
     }
 
     /// Returns true if a worker states a key itself, or inherits it from one that does.
-    pub fn states(&self, _scenario: &Scenario, worker: &Worker, key: &str) -> bool {
+    pub fn states(&self, worker: &Worker, key: &str) -> bool {
         self.stated_at(&worker.name, key).is_some()
     }
 }

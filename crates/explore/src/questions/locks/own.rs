@@ -1,7 +1,6 @@
 //! The row with the user's document as it is, without its faults.
 
-use document::lint::requires_tokens;
-use document::model::{Client, FenceSwitch, Scenario, Wait, Worker};
+use document::model::{Client, FenceSwitch, Scenario, Wait, Worker, requires_tokens};
 use document::remedies::RemedyKind;
 use document::{Document, Dur, Path, Problems, StoreKey};
 

@@ -1,7 +1,6 @@
 //! The scenario of one lock, without faults.
 
-use document::lint::requires_tokens;
-use document::model::{Lock, Scenario, Wait};
+use document::model::{Lock, Scenario, Wait, requires_tokens};
 use document::remedies::{RemedyKind, has_no_token};
 use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
 use kernel::Span;

@@ -1,9 +1,9 @@
 //! The job, the stores and the lease that a table takes from the user's document.
 
 use document::limits::HORIZON_MAX;
-use document::lint::requires_tokens;
 use document::model::{
-    Client, FailureAction, FenceSwitch, Scenario, Store, StoreKind, Worker, any_step, time_in,
+    Client, FailureAction, FenceSwitch, Scenario, Store, StoreKind, Worker, any_step, requires_tokens,
+    time_in,
 };
 use document::{
     Document, Dur, NetworkKey, Owner, Path, Problem, Problems, ScenarioKey, Table, Value, WorkerKey,

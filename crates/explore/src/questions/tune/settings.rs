@@ -186,7 +186,7 @@ fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
     };
     let mut list: Vec<Setting> = configuration.settings().into_iter().filter_map(setting).collect();
     // The worker's own code has a margin, or needs one for its shutdown and has no deadline that provides it.
-    let is_stated = client.margin > Span::ZERO && document.states(client.scenario, client.worker, "margin");
+    let is_stated = client.margin > Span::ZERO && document.states(client.worker, "margin");
     let is_needed = client.shutdown_after_loss() > Span::ZERO
         && client.preset().is_none()
         && list.iter().all(|known| known.role != Deadline);

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use kernel::{Plan, ProcessId, Span};
-use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy};
+use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy, RenewalsEnd};
 
 use super::service::Service;
 use super::{Group, Member, Topology, named, stores};
 use actors::{
-    Actor, FailureAction, LibraryBehavior, Restart, Schedule, Sidecar, SidecarConfig, Sweeper, SweeperConfig,
-    TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
+    Actor, FailureAction, Restart, Schedule, Sidecar, SidecarConfig, Sweeper, SweeperConfig, TimeoutAction,
+    WatchedWorkers, Worker, WorkerConfig,
 };
 use document::model::{self, Client, Compiler, Scenario};
 use document::product::FixedBehavior;
@@ -51,21 +51,18 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         has_new_identity: worker.has_new_identity(),
         on_lost_claim: worker.on_lost_claim.unwrap_or(LostClaim::Release),
         identity: None,
-    }
-}
-
-fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
-    let client = Client::of(scenario, worker);
-    LibraryBehavior {
-        never_renews_expired_lease: client.has(FixedBehavior::NeverRenewsExpiredLease),
-        never_retries_expired_lease: client.has(FixedBehavior::NeverRetriesExpiredLease),
-        finishes_task_after_sigterm: client.has(FixedBehavior::FinishesTaskAfterSigterm),
-        never_renews_lease_expired_by_wall_clock: client
-            .has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock),
+        renewals_end: if client.has(FixedBehavior::NeverRetriesExpiredLease) {
+            RenewalsEnd::WithLeaseAfterFailure
+        } else if client.has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock) {
+            RenewalsEnd::WithLease(ClockKind::Wall)
+        } else if client.has(FixedBehavior::NeverRenewsExpiredLease) {
+            RenewalsEnd::WithLease(ClockKind::Monotonic)
+        } else {
+            RenewalsEnd::Never
+        },
         stays_with_silent_server: client.has(FixedBehavior::StaysWithSilentServer),
-        deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
         skips_after_failure: worker.every.is_some() && client.wait == model::Wait::Skip,
-        second_acquire: client.second_acquire(),
+        deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }
 
@@ -148,7 +145,9 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         on_lock_loss: on_failure(worker.on_lock_loss),
         release_on_terminate: worker.release_on_terminate.unwrap_or(true),
         clients,
-        library: library(scenario, worker),
+        finishes_task_after_sigterm: Client::of(scenario, worker)
+            .has(FixedBehavior::FinishesTaskAfterSigterm),
+        second_acquire: Client::of(scenario, worker).second_acquire(),
         sidecar,
         protected_by,
         stores: topology.stores.clone(),
@@ -209,7 +208,7 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
     let worker = named(&scenario.worker, |worker| &worker.name, topology.name(process));
     let locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let clients = clients(scenario, topology, worker, me, &locks);
-    let config = SidecarConfig { worker: process, clients, library: library(scenario, worker) };
+    let config = SidecarConfig { worker: process, clients };
     Actor::Sidecar(Sidecar::new(Rc::new(config)))
 }
 

@@ -145,7 +145,7 @@ impl Tester<'_> {
             ("renew.reconnects", renew.reconnects?, "0", "connect again")
         };
         let has_faults = scenario.fault.iter().any(Fault::enabled);
-        if !has_faults || attempts <= 1 || self.document.states(scenario, worker, key) {
+        if !has_faults || attempts <= 1 || self.document.states(worker, key) {
             return None;
         }
         let users = scenario.worker.iter().filter(|other| other.client == worker.client);

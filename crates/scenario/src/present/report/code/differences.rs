@@ -1,9 +1,8 @@
 //! Finds where a sample does not follow its scenario. Each clause follows "Unlike the scenario, it".
 
 use document::StoreKey;
-use document::lint::requires_tokens;
 use document::model::{
-    Client, FailureAction, GiveUp, Scenario, Step, Store, TimeoutAction, Wait, Worker, visit,
+    Client, FailureAction, GiveUp, Scenario, Step, Store, TimeoutAction, Wait, Worker, requires_tokens, visit,
 };
 use document::product::Preset;
 use document::remedies::has_no_token;
