@@ -19,13 +19,16 @@ mod worker;
 pub use actor::Actor;
 pub use background_writer::BackgroundWriter;
 pub use grant_checker::{GrantChecker, GrantCheckerConfig};
-pub use sidecar::{LockStatus, Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
+pub use sidecar::LockStatus;
+pub use sidecar::{Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
 pub use steps::{run_until, step};
 pub use sweeper::{HeldBack, Sweeper, SweeperConfig, SweeperNote, WatchedWorkers};
+pub use worker::LockHandle;
 pub use worker::SecondAcquire;
+pub use worker::ViaSidecar;
+pub use worker::WorkerTimer;
 pub use worker::{
-    FailureAction, LockHandle, Op, Restart, Schedule, StopReason, TimeoutAction, ViaSidecar, Worker,
-    WorkerConfig, WorkerNote, WorkerTimer,
+    FailureAction, Op, Restart, Schedule, StopReason, TimeoutAction, Worker, WorkerConfig, WorkerNote,
 };
 
 use kernel::EventName;

@@ -8,7 +8,7 @@ use scenario::Run;
 use crate::valid_document::ValidDocument;
 
 /// Returns the run of a document, or `None` if that would keep the hand waiting.
-pub type Simulate<'a> = &'a dyn Fn(&Rc<ValidDocument>) -> Option<Run>;
+pub(crate) type Simulate<'a> = &'a dyn Fn(&Rc<ValidDocument>) -> Option<Run>;
 
 /// A revision and its run.
 #[derive(Clone, Debug)]

@@ -18,7 +18,7 @@ mod step;
 mod valid_document;
 
 pub use chapter::{Lost, MadeMove, is_shown_by, next_move, variant_of};
-pub use evaluate::{Evaluated, Simulate};
+pub use evaluate::Evaluated;
 pub use fault_end::moved_end;
 pub use hand::{Grip, Hand};
 pub use lanes::{Lane, LaneChange};

@@ -27,7 +27,8 @@ mod kit;
 mod questions;
 mod wording;
 
-pub use kit::added_fault::{HarmfulFault, HolderFault};
+pub use kit::added_fault::HarmfulFault;
+pub use kit::added_fault::HolderFault;
 pub use kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
@@ -41,22 +42,26 @@ pub use questions::common_faults::{
     CommonFault, Continued, DropLane, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement,
     Refusal, add_common_fault, fault_offer, idle_skew, pause_at_line,
 };
+pub use questions::counterexample::Coverage;
+pub use questions::counterexample::SearchScope;
 pub use questions::counterexample::{
-    Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
-    SearchOptions, SearchResult, SearchScope,
+    Bounds, Counterexample, CounterexampleSearch, SearchAnswer, SearchEnd, SearchOptions, SearchResult,
 };
+pub use questions::fixes::Cost;
+pub use questions::fixes::Shares;
 pub use questions::fixes::{
-    CellResult, Cost, FailedRun, Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Origin,
-    Purpose, Shares,
+    CellResult, FailedRun, Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Origin, Purpose,
 };
+pub use questions::incidents::UnknownStarts;
 pub use questions::incidents::{
-    Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents, UnknownStarts,
+    Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
-pub use questions::locks::{
-    Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable, Obstacle,
-};
+pub use questions::locks::LockSetup;
+pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockTable, Obstacle};
 pub use questions::longer_run::LongerRun;
-pub use questions::longest_safe::{ExaminedLength, LongestSafe, LongestSafeSearch, OtherPoint};
+pub use questions::longest_safe::ExaminedLength;
+pub use questions::longest_safe::OtherPoint;
+pub use questions::longest_safe::{LongestSafe, LongestSafeSearch};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
 pub use questions::playground::{

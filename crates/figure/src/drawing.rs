@@ -40,7 +40,7 @@ impl Drawing {
     /// Usual least number of positions of a range.
     pub const FRAMES: usize = 40;
     /// Maximum number of frames.
-    pub const FRAMES_MAX: usize = 300;
+    pub(crate) const FRAMES_MAX: usize = 300;
     /// Maximum size of the HTML in bytes.
     pub const BYTES_MAX: usize = 1_000_000;
 

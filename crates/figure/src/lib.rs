@@ -29,4 +29,5 @@ pub use crate::drawn::Drawn;
 pub use crate::figure::{Figure, Picture, WIDTHS};
 pub use crate::html::{FILES, Files};
 pub use crate::options::Options;
-pub use crate::suggestions::{Suggestion, control_for, controls};
+pub use crate::suggestions::Suggestion;
+pub use crate::suggestions::{control_for, controls};

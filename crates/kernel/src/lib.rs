@@ -75,8 +75,8 @@ pub use fault::{
 pub use linear::{LastEvent, Region, STEP_MICROS, observe};
 pub use link::LinkSpec;
 pub use machine::{
-    DiskState, Effect, Effects, EventName, Includes, Input, Keepalive, Machine, MachineTypes, MapOutbox, Now,
-    Outbox, StartReason,
+    DiskState, Effect, Effects, EventName, Input, Keepalive, Machine, MachineTypes, MapOutbox, Now, Outbox,
+    StartReason,
 };
 pub use map::Map;
 pub use plan::{HORIZON_MAX, HostId, HostSpec, MEMBERS_MAX, Plan, ProcessId, ProcessSpec};
@@ -84,5 +84,5 @@ pub use process::Health;
 pub use random::{Ratio, Rng, Stream};
 pub use text::{TraceText, write_fields};
 pub use time::{Mono, SimTime, Span, Wall};
-pub use trace::{Delivery, FaultEvent, InputKind, Phase, Record, RecordFilter, RecordId, RecordKind, Trace};
+pub use trace::{Delivery, FaultEvent, InputKind, Phase, Record, RecordId, RecordKind, Trace};
 pub use world::World;

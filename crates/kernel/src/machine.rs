@@ -241,7 +241,7 @@ impl<D: MachineTypes> Outbox<D> for Effects<D> {
 }
 
 /// Types of a whole machine into which the types of its part `Inner` can be converted.
-pub trait Includes<Inner: MachineTypes>:
+pub(crate) trait Includes<Inner: MachineTypes>:
     MachineTypes<
         Msg: From<Inner::Msg>,
         Timer: From<Inner::Timer>,

@@ -119,7 +119,7 @@ pub struct FaultEvent {
 
 /// Decides by its kind and its cause whether a trace keeps a record. A cause that was left out is
 /// [`RecordId::NONE`].
-pub type RecordFilter<D> = fn(&RecordKind<D>, cause: RecordId) -> bool;
+pub(crate) type RecordFilter<D> = fn(&RecordKind<D>, cause: RecordId) -> bool;
 
 /// Which records a trace keeps.
 #[derive(Clone, Copy, Debug)]

@@ -65,7 +65,7 @@ pub struct Caller {
 
 /// Actions that a service asks its server to take.
 #[derive(Clone, Debug, Default)]
-pub struct ServiceOutput {
+pub(crate) struct ServiceOutput {
     /// Answers, in order.
     pub(crate) replies: Vec<(Caller, Reply)>,
     /// Requests whose awaited event has happened. Their clients are notified.

@@ -14,7 +14,7 @@ pub struct Progress {
     /// Time of the last answer from the follower.
     pub heard: Option<Mono>,
     /// Latest round of heartbeats that the follower has answered.
-    pub acked_round: u64,
+    pub(crate) acked_round: u64,
     /// Mode in which entries are sent to the follower.
     pub flow: Flow,
     /// Number of appends that the leader had made when it last accepted a rejection. Rejections of
@@ -62,7 +62,7 @@ impl Progress {
     }
 
     /// Reports if the follower answered less than `span` ago.
-    pub fn heard_within(&self, span: Span, now: Mono) -> bool {
+    pub(crate) fn heard_within(&self, span: Span, now: Mono) -> bool {
         self.heard.is_some_and(|heard| now.since(heard) < span)
     }
 

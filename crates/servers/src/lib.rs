@@ -15,4 +15,5 @@ pub mod zookeeper;
 pub use nix::sys::signal::Signal;
 
 pub use crate::ports::reserve_address;
-pub use crate::program::{Pipes, Program};
+pub use crate::program::Pipes;
+pub use crate::program::Program;

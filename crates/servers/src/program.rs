@@ -102,7 +102,7 @@ impl Program {
     }
 
     /// Sets the signal for [`Self::stop`]. The program must accept it more than once.
-    pub fn stopped_by(mut self, signal: Signal) -> Self {
+    pub(crate) fn stopped_by(mut self, signal: Signal) -> Self {
         self.stop_signal = signal;
         self
     }

@@ -105,14 +105,14 @@ const ACTIONS_MAX: u32 = 100;
 pub struct Dynamodb {
     pub fence: FencedRow,
     /// If true, a put has the condition that its item does not exist.
-    pub if_absent: bool,
+    pub(crate) if_absent: bool,
     /// Duration of a transaction.
     pub transaction: Span,
 }
 
 impl Dynamodb {
     /// Maximum number of puts in a transaction, next to the condition check.
-    pub const PUTS_MAX: u32 = ACTIONS_MAX - 1;
+    pub(crate) const PUTS_MAX: u32 = ACTIONS_MAX - 1;
 
     /// Returns the number of an item's effects that have been written. Parts are written in order.
     fn there(state: &StoreState, item: Item) -> u32 {

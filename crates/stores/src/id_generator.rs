@@ -72,7 +72,7 @@ const FORGETS: Properties =
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct IdGenerator {
     /// If true, the record of the machine number stores the last timestamp used.
-    pub persists_timestamp: bool,
+    pub(crate) persists_timestamp: bool,
 }
 
 impl IdGenerator {

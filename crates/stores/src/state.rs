@@ -37,7 +37,7 @@ pub struct Put {
 
 impl Put {
     /// Creates an entry that does not expire.
-    pub fn permanent(key: Key, value: u32) -> Self {
+    pub(crate) fn permanent(key: Key, value: u32) -> Self {
         Self { key, value, ttl: None }
     }
 }

@@ -29,15 +29,34 @@ mod tests;
 pub use build::{layout, layout_in, layout_of_run, layout_of_run_in};
 pub use document::text::count as with_commas;
 pub use lanes::{Geometry, lanes_of_fault};
+pub use model::BeliefPiece;
+pub use model::BlockPiece;
+pub use model::CandidateBar;
+pub use model::ClockLine;
+pub use model::CommitMark;
+pub use model::DataBar;
+pub use model::EmptyReceipt;
+pub use model::FailoverShade;
+pub use model::FenceLine;
+pub use model::FencePart;
+pub use model::HostBracket;
+pub use model::LeaderTermBand;
+pub use model::LeaseTick;
+pub use model::LeaseTickKind;
+pub use model::Receipt;
+pub use model::RoleBar;
+pub use model::ServerItems;
+pub use model::SkewGap;
+pub use model::StepBadge;
+pub use model::ToneStyle;
+pub use model::WaitBar;
+pub use model::WaitLine;
 pub use model::{
-    Arrow, BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, Chip,
-    ClockLine, CommitMark, DataBar, Detail, EmptyReceipt, FailoverShade, FaultFamily, FenceLine, FencePart,
-    Flight, FlightPath, Fold, Frame, Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout,
-    LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone,
-    Marker, MessageArrow, Options, PieceShape, Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene,
-    ServerItems, SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption,
-    colour_style, cone, describe, describe_receipts, in_flight, lock_caption, messages, role_caption,
-    round_step, text_width, tone_style,
+    Arrow, BandLayout, BeliefState, Block, Captions, CausalCone, Chip, Detail, FaultFamily, Flight,
+    FlightPath, Fold, Frame, Heading, Hue, Label, LabelStyle, Lane, Layout, LeaseBar, LockLane, Mark,
+    MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options, PieceShape, Point, Reading, Rect, Role,
+    Scale, Scene, Tick, Timing, TimingHandle, View, caption, colour_style, cone, describe, describe_receipts,
+    in_flight, lock_caption, messages, role_caption, round_step, text_width, tone_style,
 };
 pub use pointer::{
     BlockPart, Edit, FaultDrag, Hit, SkewDrag, TimingDrag, bar_tip, clock_readings, duration, protocol_tip,

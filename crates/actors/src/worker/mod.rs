@@ -20,7 +20,8 @@ use locks::{ClientEvent, ClockReading, EndReason, GrantId, Key};
 use stores::{Token, Version};
 
 use self::interrupted_write::InterruptedWrite;
-pub use self::lock_handle::{LockHandle, ViaSidecar};
+pub use self::lock_handle::LockHandle;
+pub use self::lock_handle::ViaSidecar;
 pub use self::program::Op;
 use self::run::Waiting;
 pub use self::second_acquire::SecondAcquire;
@@ -305,7 +306,7 @@ impl Worker {
 
     /// Returns the highest token among the locks that the worker believes it holds. Ignores locks
     /// in jeopardy. The token is 0 for a grant without a token.
-    pub fn highest_token(&self) -> Option<u64> {
+    pub(crate) fn highest_token(&self) -> Option<u64> {
         let holding =
             self.clients.iter().filter(|client| client.grant().is_some() && !client.is_in_jeopardy());
         holding.map(|client| client.token().map_or(0, |token| token.0)).max()

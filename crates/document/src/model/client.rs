@@ -69,7 +69,7 @@ impl<'a> Client<'a> {
     }
 
     /// Returns true if the client hides an answer that the lease is gone, unlike the service's usual client.
-    pub fn hides_loss(&self) -> bool {
+    pub(crate) fn hides_loss(&self) -> bool {
         self.on_loss == LossAction::Retry && self.lock.client_defaults().on_loss == LossAction::Report
     }
 

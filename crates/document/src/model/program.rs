@@ -119,7 +119,7 @@ pub fn any_step(steps: &[Step], is_sought: &dyn Fn(&Step) -> bool) -> bool {
 }
 
 /// Returns the stores to which the steps write items, without duplicates.
-pub fn item_stores(steps: &[Step]) -> Vec<&str> {
+pub(crate) fn item_stores(steps: &[Step]) -> Vec<&str> {
     let mut stores = Vec::new();
     visit(steps, &mut |step| {
         if let Some(store) = step.item_store()

@@ -100,7 +100,7 @@ impl Store {
     }
 
     /// Returns true if a key lets the store recognise repeated writes, and the document does not use it.
-    pub fn could_replay_with(&self, key: StoreKey) -> bool {
+    pub(crate) fn could_replay_with(&self, key: StoreKey) -> bool {
         self.kind().has_key(key) && self.properties().replays.is_none()
     }
 }

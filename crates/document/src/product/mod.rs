@@ -38,7 +38,8 @@ pub use self::preset::Preset;
 use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
-pub use self::syntax::{SettingText, Snippet};
+pub use self::syntax::SettingText;
+pub use self::syntax::Snippet;
 use crate::model::{Client, FaultKind, Feature, Lock, Tokens, Wait};
 use format::advice::{RemedyKind, Sort};
 

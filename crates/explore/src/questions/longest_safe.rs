@@ -46,7 +46,7 @@ pub struct LongestSafe {
     /// False if the scenario has no store. Two workers that work at once then count as harm.
     pub has_store: bool,
     /// Last start that was examined. It is after the scenario's duration if the work goes on.
-    pub last_start: Span,
+    pub(crate) last_start: Span,
     /// Result for the point of a pause that the document does not have. `None` if it was not examined.
     pub other_point: Option<OtherPoint>,
 }

@@ -18,7 +18,7 @@ impl Goals {
     }
 
     /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
-    pub fn survival_text(&self) -> String {
+    pub(crate) fn survival_text(&self) -> String {
         let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
         let fault = |(figure, time): &(Figure, Span)| {
             let noun = match figure {

@@ -8,6 +8,7 @@ pub mod problem;
 pub mod text;
 
 pub use self::location::{Defect, Finding, Location, Segment};
-pub use self::nearest::{choice_hint, hint, key_hint, list, nearest, plain};
+pub(crate) use self::nearest::choice_hint;
+pub use self::nearest::{hint, key_hint, list, nearest, plain};
 pub use self::path::*;
 pub use self::problem::{Problem, Problems};

@@ -89,7 +89,7 @@ pub fn longer_forms<'a>(word: &str, known: &[&'a str]) -> Vec<&'a str> {
 }
 
 /// Returns a hint for a choice among fixed words: all that begin with `word`, else the nearest, else all.
-pub fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
+pub(crate) fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
     let (start, longer) = (plain(word), longer_forms(word, known));
     if longer.len() > 1 && !known.contains(&start.as_str()) {
         return Some(format!("did you mean {}?", list(&longer, "or")));

@@ -3,7 +3,7 @@
 use kernel::{SimTime, Span};
 
 /// Quotes that word processors and chat programs put in place of straight ones.
-pub const SMART_QUOTES: [char; 7] = ['“', '”', '„', '‘', '’', '«', '»'];
+pub(crate) const SMART_QUOTES: [char; 7] = ['“', '”', '„', '‘', '’', '«', '»'];
 
 /// Formats seconds to the millisecond, with at least `decimals_min` decimals: "19.05", "−3".
 pub fn seconds(micros: i64, decimals_min: usize) -> String {

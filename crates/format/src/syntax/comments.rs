@@ -48,14 +48,14 @@ struct OldItem<'t> {
 }
 
 /// A new text for a value.
-pub struct Rewritten<'t> {
+pub(crate) struct Rewritten<'t> {
     pub text: String,
     /// Comments that belong to none of its items.
-    pub other_comments: Vec<&'t str>,
+    pub(crate) other_comments: Vec<&'t str>,
 }
 
 /// Writes the value that replaces `old`. A comment moves with its item, also if the item's values have changed.
-pub fn rewritten<'t>(text: &'t str, old: &Spanned<DeValue<'_>>, new: &Value) -> Rewritten<'t> {
+pub(crate) fn rewritten<'t>(text: &'t str, old: &Spanned<DeValue<'_>>, new: &Value) -> Rewritten<'t> {
     let mut result = Rewritten { text: String::new(), other_comments: Vec::new() };
     let inside = comments(&text[old.span()]);
     if inside.is_empty() {

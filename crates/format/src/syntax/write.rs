@@ -23,7 +23,7 @@ pub fn whole(root: &Table, old_text: &str) -> String {
 }
 
 /// Returns whether a top-level value gets headers of its own: a table, or a list of tables.
-pub fn is_section(value: &Value) -> bool {
+pub(crate) fn is_section(value: &Value) -> bool {
     value.as_table().is_some()
         || value
             .as_array()

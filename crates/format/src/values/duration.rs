@@ -200,7 +200,7 @@ pub fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
 }
 
 /// Explains a comma between digits. Proposes a value only if the comma cannot separate thousands.
-pub fn comma_error(text: &str) -> Option<String> {
+pub(crate) fn comma_error(text: &str) -> Option<String> {
     let is_digit = |c: char| c.is_ascii_digit();
     let (before, after) = text.split_once(',').filter(|(before, _)| before.ends_with(is_digit))?;
     let digits = after.len() - after.trim_start_matches(is_digit).len();
@@ -215,7 +215,7 @@ pub fn comma_error(text: &str) -> Option<String> {
 }
 
 /// Splits a range at its two dots. Three dots are no range: "0s...5s" can end at 5 s or at 0.5 s.
-pub fn split_range(text: &str) -> Option<(&str, &str)> {
+pub(crate) fn split_range(text: &str) -> Option<(&str, &str)> {
     text.split_once("..").filter(|(_, to)| !to.starts_with('.'))
 }
 

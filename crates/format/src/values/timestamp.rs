@@ -37,7 +37,7 @@ pub type Why = &'static str;
 
 const NOT_A_TIME: Why = "is not a time such as \"14:03:22\" or \"2026-03-02T14:03:22Z\"";
 /// Reason for a date such as 30 February.
-pub const NO_SUCH_DATE: Why = "has a date that does not exist";
+pub(crate) const NO_SUCH_DATE: Why = "has a date that does not exist";
 
 /// A timestamp, with the parts that its text has.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +62,7 @@ pub enum Date {
 }
 
 /// Returns true if a text is meant as a timestamp, and not as a duration.
-pub fn is_timestamp(text: &str) -> bool {
+pub(crate) fn is_timestamp(text: &str) -> bool {
     text.contains(':') || unix_time(text).is_some() || with_colons(text).is_some()
 }
 

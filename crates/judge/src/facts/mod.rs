@@ -23,7 +23,8 @@ use crate::world::topology::Job;
 
 pub use ::stores::RowState;
 pub use beliefs::Candidates;
-pub use beliefs::{Belief, LeftoverHold, LockWait, Loss, Stop};
+pub use beliefs::LeftoverHold;
+pub use beliefs::{Belief, LockWait, Loss, Stop};
 pub use clocks::{Clocks, WrongClock};
 pub use failovers::{Failover, LeaseFate, Succession, failovers};
 pub use faults::hit_by;

@@ -131,7 +131,7 @@ macro_rules! numbers {
 
             /// Returns the verdict with the durations of another one.
             #[must_use]
-            pub fn with_times_of(self, other: Self) -> Self {
+            pub(crate) fn with_times_of(self, other: Self) -> Self {
                 let is_time = |number: VerdictNumber| matches!(number.of(&self), Amount::Time(_));
                 Self { $($name: if is_time(VerdictNumber::$number) { other.$name } else { self.$name }),* }
             }

@@ -24,7 +24,8 @@ use stores::{Admission, Claim, Decision, Item, Op, Owner, Precondition, Rejectio
 use stores::{Token, Version};
 
 use self::invalid::Defect;
-pub use self::invalid::{InvalidLine, check};
+pub use self::invalid::InvalidLine;
+pub use self::invalid::check;
 use crate::world::topology::{Group, Topology};
 use actors::StopReason;
 

@@ -45,7 +45,8 @@ mod replica;
 
 pub use client::Protocol;
 pub use kind::Settings;
-pub use master::{Lease, LeaseState};
+pub use master::Lease;
+pub use master::LeaseState;
 pub use replica::{Chubby, Config, Holder, Lock};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};

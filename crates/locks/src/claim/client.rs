@@ -55,7 +55,7 @@ impl Protocol {
 
     /// Lets a consumer ask for its message again while it works.
     #[must_use]
-    pub fn prefetching(self, prefetches: bool) -> Self {
+    pub(crate) fn prefetching(self, prefetches: bool) -> Self {
         Self { prefetches, ..self }
     }
 

@@ -5,8 +5,10 @@ mod client;
 mod settings;
 mod table;
 
-pub use client::{Protocol, ReleaseRule};
-pub use settings::{ClaimRule, RowClaim};
+pub use client::Protocol;
+pub use client::ReleaseRule;
+pub use settings::ClaimRule;
+pub use settings::RowClaim;
 pub(crate) use table::next_token;
 pub use table::{Claim, ClaimTable};
 

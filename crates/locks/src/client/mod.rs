@@ -19,8 +19,7 @@ use self::calls::{Call, QueuedResend};
 use self::hold::Held;
 use crate::kinds::{ClientKind, ClientMessage};
 use crate::{
-    ClientEvent,  ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request,
-    Token, Wait,
+    ClientEvent, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request, Token, Wait,
 };
 
 pub(crate) use self::calls::{CLIENT_CONNECTION, KEEPALIVE};

@@ -46,7 +46,7 @@ impl Protocol {
 
     /// Returns the same client, whose sessions are bound to the health of its host or not.
     #[must_use]
-    pub fn with_health_check(self, is_checked: bool) -> Self {
+    pub(crate) fn with_health_check(self, is_checked: bool) -> Self {
         Self { is_checked, ..self }
     }
 

@@ -30,7 +30,7 @@ use kernel::{Keepalive, Span};
 use crate::{GrantId, Key, Token};
 
 /// Numbers of the connections with which the leader probes hosts: the first number plus a session's id.
-pub const HOST_CONNECTIONS: std::ops::Range<u64> = 1 << 62..1 << 63;
+pub(crate) const HOST_CONNECTIONS: std::ops::Range<u64> = 1 << 62..1 << 63;
 
 /// Failure detection of memberlist in a LAN of up to ten agents. An agent is probed about once a second
 /// (`ProbeInterval`). One interval after a missed probe it is suspect, and after four more (`SuspicionMult`) failed.

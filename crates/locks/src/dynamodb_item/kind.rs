@@ -30,7 +30,7 @@ pub struct Settings {
     pub claim: RowClaim,
     /// Rejects acquire requests and renewals that would move the expiry time back. Default: false.
     #[serde(default)]
-    pub keep_latest_expiry: bool,
+    pub(crate) keep_latest_expiry: bool,
     /// Time between the expiry of the item and its deletion by DynamoDB's TTL feature. The next
     /// epoch after a deletion is 1. Default: no deletion; the real service takes up to two days.
     #[serde(default)]

@@ -50,13 +50,13 @@ impl DynamodbItem {
 
     /// Returns the same items, which reject claims and renewals that would move the expiry back.
     #[must_use]
-    pub fn keep_latest_expiry(self, keeps_latest_expiry: bool) -> Self {
+    pub(crate) fn keep_latest_expiry(self, keeps_latest_expiry: bool) -> Self {
         Self { keeps_latest_expiry, ..self }
     }
 
     /// Returns the same items as one region of a global table, if there is a `region`.
     #[must_use]
-    pub fn in_region(self, region: Option<Region>) -> Self {
+    pub(crate) fn in_region(self, region: Option<Region>) -> Self {
         Self { region, ..self }
     }
 

@@ -119,7 +119,7 @@ impl Settings {
 
     /// Returns the minimum TTL: 1.5 election timeouts in whole heartbeats, rounded up to whole
     /// seconds, unless the document sets `min_ttl`.
-    pub fn effective_min_ttl(&self) -> Dur {
+    pub(crate) fn effective_min_ttl(&self) -> Dur {
         self.min_ttl.unwrap_or_else(|| {
             let Log { heartbeat, election_timeout, .. } = self.log();
             let ticks = election_timeout.0.div_floor(heartbeat.0) * 3 / 2;

@@ -27,8 +27,8 @@ pub use api::{
 };
 pub use client::Protocol;
 pub use kind::{Checkpoint, Settings};
-pub use kv::{Action, Change, Effect, KeyValue, LeaseRecord, State};
+pub use kv::LeaseRecord;
+pub use kv::{Action, Change, Effect, KeyValue, State};
 pub use lessor::{Checkpoints, LeaseTimes};
-pub use server::{
-    App, InitialState, Server, ServerConfig, ServerDisk, ServerTimer, ServerTypes, ServerWrite,
-};
+pub use server::ServerDisk;
+pub use server::{App, InitialState, Server, ServerConfig, ServerTimer, ServerTypes, ServerWrite};

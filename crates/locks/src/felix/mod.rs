@@ -47,7 +47,8 @@ mod memory;
 pub use broker::{Consistency, Felix};
 pub use cache::{Cache, Entry, Record, Write};
 pub use client::Protocol;
-pub use kind::{Acknowledgement, Settings};
+pub use kind::Acknowledgement;
+pub use kind::Settings;
 pub use memory::MemoryCache;
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};

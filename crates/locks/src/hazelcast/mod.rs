@@ -30,7 +30,8 @@ mod replica;
 
 pub use client::Protocol;
 pub use kind::Settings;
-pub use replica::{FencedLock, Hazelcast, LockRequest, Session};
+pub use replica::LockRequest;
+pub use replica::{FencedLock, Hazelcast, Session};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use kernel::Span;

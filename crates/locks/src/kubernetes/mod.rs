@@ -10,7 +10,8 @@
 
 mod kind;
 
-pub use kind::{DurationOf, Settings};
+pub use kind::DurationOf;
+pub use kind::Settings;
 
 use crate::record::{ExpiryRule, RecordRules, Records, TokenSource};
 

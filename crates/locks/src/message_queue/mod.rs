@@ -54,7 +54,7 @@ pub struct Message {
 
 impl Message {
     /// Returns true if the message is delivered again only after a check has put it back.
-    pub fn needs_check(&self) -> bool {
+    pub(crate) fn needs_check(&self) -> bool {
         self.checks.is_some() && self.removal.is_none()
     }
 }
@@ -89,7 +89,7 @@ impl MessageQueue {
 
     /// Lets the acknowledgement of any delivery remove the message, unless a check has put it back.
     #[must_use]
-    pub fn accepting_all(self) -> Self {
+    pub(crate) fn accepting_all(self) -> Self {
         Self { accepts_all: true, ..self }
     }
 

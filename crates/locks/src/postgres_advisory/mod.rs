@@ -36,7 +36,8 @@ mod server;
 pub use client::Protocol;
 pub use kind::{AdvisoryScope, Pooler, Settings};
 pub use pool::Pool;
-pub use server::{Config, LockHold, Postgres};
+pub use server::LockHold;
+pub use server::{Config, Postgres};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
 use crate::{GrantId, Key};

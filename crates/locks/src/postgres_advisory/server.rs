@@ -64,7 +64,7 @@ impl Postgres {
 
     /// Returns the same server, which closes connections that are idle for this long.
     #[must_use]
-    pub fn close_idle_after(self, idle_timeout: Option<Span>) -> Self {
+    pub(crate) fn close_idle_after(self, idle_timeout: Option<Span>) -> Self {
         Self { idle_timeout, ..self }
     }
 

@@ -19,14 +19,14 @@ pub struct RecordRules {
     pub expiry: ExpiryRule,
     /// Lets a client that finds its own name in the record take the lock at once, for example after
     /// a restart.
-    pub reclaims_own_record: bool,
+    pub(crate) reclaims_own_record: bool,
     /// Judges the record by the lease duration of its holder. Otherwise by that of the candidate.
-    pub uses_holders_duration: bool,
+    pub(crate) uses_holders_duration: bool,
     /// Remembers between two attempts since when the record has not changed.
     pub remembers: bool,
     /// Makes a release delete the record. Otherwise the record stays, without a holder and with a
     /// short duration.
-    pub deletes_on_release: bool,
+    pub(crate) deletes_on_release: bool,
 }
 
 /// Condition under which a lease counts as expired.

@@ -8,8 +8,11 @@ mod client;
 mod server;
 mod takeover;
 
-pub use client::{ExpiryRule, Protocol, RecordRules};
-pub use server::{Records, TokenSource};
+pub use client::ExpiryRule;
+pub use client::Protocol;
+pub use client::RecordRules;
+pub use server::Records;
+pub use server::TokenSource;
 pub use takeover::Takeover;
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};

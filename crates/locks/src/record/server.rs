@@ -40,7 +40,7 @@ impl Records {
 
     /// Returns the same records as one region of a global table, if there is a `region`.
     #[must_use]
-    pub fn in_region(self, region: Option<Region>) -> Self {
+    pub(crate) fn in_region(self, region: Option<Region>) -> Self {
         let version = region.as_ref().map_or(0, |region| region.position() as u64 * VERSIONS_PER_REGION);
         Self { version, region, ..self }
     }

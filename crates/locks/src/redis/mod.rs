@@ -41,7 +41,7 @@ impl Redis {
 
     /// Returns the same server with another clock for its keys. Redis itself uses the wall clock.
     #[must_use]
-    pub fn with_clock(self, clock: ClockKind) -> Self {
+    pub(crate) fn with_clock(self, clock: ClockKind) -> Self {
         Self { clock, ..self }
     }
 

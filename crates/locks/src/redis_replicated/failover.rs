@@ -10,7 +10,7 @@ use crate::service::ServiceOutput;
 use crate::{Note, kinds};
 
 /// Number of the connection that asks a Sentinel about the first server, for [`kernel::Plan::monitor`].
-pub const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
+pub(crate) const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
 
 /// A Sentinel answers when the votes of the replicas are due.
 const QUESTION: Keepalive = Keepalive { idle: VOTE, interval: PING_EVERY, count: 1 };

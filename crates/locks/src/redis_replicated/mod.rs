@@ -29,7 +29,7 @@ use std::rc::Rc;
 use kernel::{Mono, Now, ProcessId, Span, StartReason};
 
 use self::backlog::Backlog;
-pub use self::failover::FIRST_SENTINEL_CONNECTION;
+pub(crate) use self::failover::FIRST_SENTINEL_CONNECTION;
 use self::replication::{PING_EPOCH, PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
 use self::votes::Votes;

@@ -33,7 +33,7 @@ pub struct Settings {
     /// of free locks. Curator creates them as container nodes. The next sequence number is 0 again.
     /// "0s": they are no container nodes. Default: "1m".
     #[serde(default = "seconds::<60>")]
-    pub container_check: Dur,
+    pub(crate) container_check: Dur,
     /// Name of the leader when the simulation starts, or "none": then the servers elect one.
     /// Default: the first server.
     #[serde(default)]

@@ -75,14 +75,14 @@ impl ZooKeeper {
 
     /// Returns the same server, which deletes the node of a lock with its last child.
     #[must_use]
-    pub fn delete_empty_parents(self, deletes_empty_parents: bool) -> Self {
+    pub(crate) fn delete_empty_parents(self, deletes_empty_parents: bool) -> Self {
         Self { deletes_empty_parents, ..self }
     }
 
     /// Returns the same server with container nodes: at this interval, the leader deletes the nodes of
     /// free locks. Zero: never.
     #[must_use]
-    pub fn check_containers(self, container_check: Span) -> Self {
+    pub(crate) fn check_containers(self, container_check: Span) -> Self {
         Self { container_check, ..self }
     }
 

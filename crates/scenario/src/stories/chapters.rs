@@ -243,7 +243,7 @@ impl ChapterMove {
     pub const FENCED: &str = "fenced";
 
     /// Returns true if the move only turns the fence on.
-    pub fn is_fence(&self) -> bool {
+    pub(crate) fn is_fence(&self) -> bool {
         self.variant == Self::FENCED
     }
 }

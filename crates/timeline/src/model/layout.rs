@@ -47,7 +47,7 @@ pub struct Layout {
     /// Numbered steps of the focus that are in view.
     pub steps: Vec<StepBadge>,
     /// Dotted lines from the end of a lease down to its holder, who still believes in it.
-    pub lease_ends: Vec<(Point, Point)>,
+    pub(crate) lease_ends: Vec<(Point, Point)>,
     /// Groups of lanes that can be folded.
     pub folds: Vec<Fold>,
     /// Damage, faults and steps that the picture leaves out.
@@ -86,7 +86,7 @@ pub struct Layout {
     /// Labels within and between the lanes.
     pub labels: Vec<Label>,
     /// True if the view contains too many events to draw one by one.
-    pub is_crowded: bool,
+    pub(crate) is_crowded: bool,
     /// Part of the plot after the end of a run that reached its limit of events.
     pub stopped: Option<Rect>,
     /// Servers that share the lane of another one.

@@ -34,24 +34,41 @@ pub use self::fault_family::FaultFamily;
 pub use self::flight::{Flight, FlightPath};
 pub use self::frame::{Detail, Frame};
 pub use self::geometry::{Point, Rect};
-pub use self::items::{
-    CandidateBar, DataBar, FailoverShade, FencePart, Fold, LockLane, Marker, SkewGap, StepBadge, Timing,
-    TimingHandle,
-};
+pub use self::items::CandidateBar;
+pub use self::items::DataBar;
+pub use self::items::FailoverShade;
+pub use self::items::FencePart;
+pub use self::items::SkewGap;
+pub use self::items::StepBadge;
+pub use self::items::{Fold, LockLane, Marker, Timing, TimingHandle};
 pub use self::labels::{Label, LabelStyle, text_width};
+pub use self::layout::BeliefPiece;
+pub use self::layout::BlockPiece;
+pub use self::layout::FenceLine;
+pub use self::layout::HostBracket;
+pub use self::layout::LeaderTermBand;
+pub use self::layout::LeaseTick;
+pub use self::layout::LeaseTickKind;
+pub use self::layout::WaitLine;
 pub use self::layout::{
-    BeliefPiece, BeliefState, Block, BlockPiece, FenceLine, Heading, HostBracket, Hue, Lane, Layout,
-    LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, Mark, MarkKind, MarkSource, MarkTone, PieceShape,
-    WaitLine,
+    BeliefState, Block, Heading, Hue, Lane, Layout, LeaseBar, Mark, MarkKind, MarkSource, MarkTone,
+    PieceShape,
 };
 pub use self::options::{Captions, Options};
-pub use self::protocol::{Arrow, Chip, CommitMark};
-pub use self::receipt::{EmptyReceipt, Receipt, describe_receipts};
-pub use self::ruler::{ClockLine, Reading};
+pub use self::protocol::CommitMark;
+pub use self::protocol::{Arrow, Chip};
+pub use self::receipt::EmptyReceipt;
+pub use self::receipt::Receipt;
+pub use self::receipt::describe_receipts;
+pub use self::ruler::ClockLine;
+pub use self::ruler::Reading;
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;
-pub use self::servers::{Role, RoleBar, ServerItems};
+pub use self::servers::Role;
+pub use self::servers::RoleBar;
+pub use self::servers::ServerItems;
 pub use self::text::describe;
-pub use self::tone_style::{ToneStyle, colour_style, tone_style};
+pub use self::tone_style::ToneStyle;
+pub use self::tone_style::{colour_style, tone_style};
 pub use self::view::View;
 pub use self::wait::WaitBar;

@@ -89,7 +89,7 @@ impl Layout {
     }
 
     /// Returns the index of the nearest mark within `tolerance` of a point.
-    pub fn mark_at(&self, p: Point, tolerance: f64) -> Option<usize> {
+    pub(crate) fn mark_at(&self, p: Point, tolerance: f64) -> Option<usize> {
         let distance = |index: usize| {
             let mark = &self.marks[index];
             (p.x.clamp(mark.centre.x, mark.centre.x + mark.length) - p.x).hypot(mark.centre.y - p.y)

@@ -23,7 +23,7 @@ pub use colours::colour_rules;
 pub use compact::{CompactTexts, ListingLine, compact, compact_layout, compact_logs, compact_svg};
 use image::SvgImage;
 pub use now::{NOW_WIDTH, now};
-pub use preview::{PREVIEW_WIDTHS, introduction, preview, preview_layout};
+pub use preview::{PREVIEW_WIDTHS, introduction, preview};
 pub use text::{escaped, in_ascii};
 
 /// Default width of a picture in CSS pixels.

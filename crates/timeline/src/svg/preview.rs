@@ -96,7 +96,7 @@ const PHONE_HEIGHT: f64 = 500.0;
 const TALLER_THAN_ANY: f64 = 10_000.0;
 
 /// Returns the layout of the timeline in a preview of this width.
-pub fn preview_layout(run: &Run, width: f64) -> Layout {
+pub(crate) fn preview_layout(run: &Run, width: f64) -> Layout {
     let height = match Options::for_width(width).captions {
         Captions::Above => Some(PHONE_HEIGHT),
         Captions::Beside(_) => (width >= FITTED_FROM).then(|| (width * HEIGHT_PER_WIDTH).round()),

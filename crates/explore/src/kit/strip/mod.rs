@@ -83,7 +83,7 @@ impl Interval {
     }
 
     /// Returns true if every run has a stale write, the stores reject all of them, and there is no damage.
-    pub fn rejects_stale_writes(&self) -> bool {
+    pub(crate) fn rejects_stale_writes(&self) -> bool {
         let is_harmless = self.tone().is_some() && !self.is_unsafe();
         is_harmless && self.least.stale_rejected > 0 && self.most.stale_accepted == 0
     }

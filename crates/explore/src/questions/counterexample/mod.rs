@@ -37,9 +37,10 @@ use scenario::{Availability, Data, Trial, Unsettled, Verdict};
 
 use self::part::{Part, Space, Task, Tried};
 use self::plan::Plan;
-pub use self::result::{
-    Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
-};
+pub use self::result::Coverage;
+pub(crate) use self::result::Disruption;
+pub use self::result::SearchScope;
+pub use self::result::{Counterexample, SearchAnswer, SearchEnd, SearchResult};
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::rounded_up;
 use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};

@@ -53,14 +53,14 @@ pub struct SearchResult {
     pub judged: u64,
     /// Numbers of runs that did neither, by reason.
     pub unjudged: Vec<(Unsettled, u64)>,
-    pub disruptions: Vec<Disruption>,
+    pub(crate) disruptions: Vec<Disruption>,
     pub scope: SearchScope,
     pub end: SearchEnd,
 }
 
 /// Judged runs whose availability was the same, and not `ok`.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Disruption {
+pub(crate) struct Disruption {
     pub availability: Availability,
     pub runs: u64,
     /// The first such run.
@@ -98,7 +98,7 @@ pub struct SearchScope {
     pub kinds: Vec<FaultKind>,
     /// Longest lengths of faults, and sizes of clock jumps.
     pub lengths: Vec<Span>,
-    pub last_start: Span,
+    pub(crate) last_start: Span,
     /// Maximum number of faults in one run.
     pub faults: usize,
     pub has_store: bool,

@@ -72,7 +72,7 @@ pub struct Fixes {
     /// Settled run of the scenario as written. `None` until it was simulated.
     pub written: Option<Judged>,
     /// Failure of the scenario at its duration. A longer run can recover from a lack of progress.
-    pub at_duration: Option<Failure>,
+    pub(crate) at_duration: Option<Failure>,
     /// Runs that went wrong, and on which the remedies were tried.
     pub failures: Vec<FailedRun>,
     pub(crate) varied: Vec<Examined>,

@@ -62,7 +62,7 @@ pub struct HarmfulTime {
     /// True if the outcome of some starts is taken from their neighbors.
     pub is_sampled: bool,
     /// True if the scenario does harm without the fault.
-    pub is_harmful_anyway: bool,
+    pub(crate) is_harmful_anyway: bool,
     /// For a scenario without a store: the time in which a start lets two workers work at once.
     pub concurrent: Option<Vec<(Span, Span)>>,
 }

@@ -41,7 +41,7 @@ impl RepairCard {
     }
 
     /// Returns true if the repair needs a store that checks tokens.
-    pub const fn needs_fence(self) -> bool {
+    pub(crate) const fn needs_fence(self) -> bool {
         matches!(self, Self::Fence | Self::RaiseFirst)
     }
 

@@ -44,7 +44,7 @@ pub struct Attempt {
 
 impl Attempt {
     /// Number of customers that the job must charge.
-    pub const CUSTOMERS: usize = 4;
+    pub(crate) const CUSTOMERS: usize = 4;
 }
 
 /// Checks that the job gets done, also after a crash of the holder, and then searches for a fault that gets a customer

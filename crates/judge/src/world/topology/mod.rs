@@ -78,9 +78,9 @@ pub struct Topology {
     /// Work of all workers.
     pub jobs: Vec<Job>,
     /// Workers whose shutdown steps go on working after they have released a lock, with that lock.
-    pub early_releases: Vec<(ProcessId, Rc<str>)>,
+    pub(crate) early_releases: Vec<(ProcessId, Rc<str>)>,
     /// Workers whose library keeps no counter in the lock, so that their grants have no tokens.
-    pub without_tokens: Vec<ProcessId>,
+    pub(crate) without_tokens: Vec<ProcessId>,
     /// Workers whose programs start on a schedule.
     pub scheduled: Vec<ProcessId>,
     /// Sidecars with the workers for which they hold locks.
@@ -333,7 +333,7 @@ fn others(topology: &Topology, but: &[HostId]) -> Vec<HostId> {
 }
 
 /// Returns the group for a group word such as "workers".
-pub fn group_by_name(name: &str) -> Option<Group> {
+pub(crate) fn group_by_name(name: &str) -> Option<Group> {
     match name {
         "lock" => Some(Group::LockService),
         "workers" => Some(Group::Workers),

@@ -22,7 +22,8 @@ use super::{EtcdError, LeaseTimes, Msg, Reply, Request, State};
 use crate::kinds::{Describe, StateView};
 use crate::{ClockKind, Key, LeaseId};
 
-pub use self::types::{App, ServerDisk, ServerTimer, ServerTypes, ServerWrite};
+pub use self::types::ServerDisk;
+pub use self::types::{App, ServerTimer, ServerTypes, ServerWrite};
 
 /// Initial state of a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -17,7 +17,8 @@ use judge::verdict::Activity;
 use judge::world::topology::{Group, Topology};
 use kernel::{ProcessId, RecordId, SimTime};
 
-pub use self::faults::{FaultDifference, FaultEffect};
+pub use self::faults::FaultDifference;
+pub use self::faults::FaultEffect;
 pub(crate) use self::marks::add_marks;
 pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;

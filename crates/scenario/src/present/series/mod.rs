@@ -11,7 +11,8 @@ use kernel::{ClockSegment, SimTime};
 
 pub use self::clocks::{HostClocks, clocks};
 pub use self::describe::{describe_clocks, describe_lease};
-pub use self::leases::{Disagreement, LeaseLimit, LeaseSeries, LeaseView, leases};
+pub use self::leases::Disagreement;
+pub use self::leases::{LeaseLimit, LeaseSeries, LeaseView, leases};
 
 /// A point of a polyline. Two points at the same instant are a jump.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

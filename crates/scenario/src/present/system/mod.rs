@@ -34,7 +34,8 @@ pub use log_table::{LogCell, LogRow, LogTable, log_table};
 pub use logs::{entry_name, entry_title};
 pub use messages::{Message, Prominence, Topic, messages_between};
 pub use model::*;
-pub use named::{EntryInQuestion, entries_of_steps, entry_in_question, messages_of_steps};
+pub use named::EntryInQuestion;
+pub use named::{entries_of_steps, entry_in_question, messages_of_steps};
 pub use stages::{Stage, commit_stages, stages};
 
 /// Returns the system at an instant, after all inputs of that instant. Heartbeats and their answers

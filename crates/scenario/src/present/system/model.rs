@@ -59,7 +59,7 @@ pub struct Votes {
     pub granted: usize,
     pub voters: usize,
     /// True while the candidate asks for pre-votes.
-    pub are_pre_votes: bool,
+    pub(crate) are_pre_votes: bool,
 }
 
 /// An entry of a server's log.
