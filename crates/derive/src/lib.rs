@@ -62,19 +62,21 @@ fn expand(input: &DeriveInput) -> Result<Tokens> {
 /// Returns the constant with the comment of each key of a struct.
 fn help(input: &DeriveInput) -> Result<Option<Tokens>> {
     let Data::Struct(DataStruct { fields: Fields::Named(fields), .. }) = &input.data else { return Ok(None) };
-    let mut entries = Vec::new();
+    let (mut keys, mut comments) = (Vec::new(), Vec::new());
     for field in &fields.named {
         let Attributes { rename, comment, skip: false, flatten: false, .. } = Attributes::of(&field.attrs)?
         else {
             continue;
         };
         let key = rename.or_else(|| field.ident.as_ref().map(ToString::to_string)).unwrap_or_default();
-        entries.push(quote! { (#key, #comment) });
+        keys.push(key);
+        comments.push(comment);
     }
     let name = &input.ident;
     Ok(Some(quote! {
         impl ::format::read::Keys for #name {
-            const KEYS: &'static [(&'static str, &'static str)] = &[#(#entries),*];
+            const NAMES: &'static [&'static str] = &[#(#keys),*];
+            const KEYS: &'static [(&'static str, &'static str)] = &[#((#keys, #comments)),*];
         }
     }))
 }

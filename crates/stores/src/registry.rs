@@ -24,6 +24,10 @@ macro_rules! stores {
                 match self { $(Self::$Kind => crate::$module::Settings::ABOUT,)* }
             }
 
+            pub(crate) const fn key_names(self) -> &'static [&'static str] {
+                match self { $(Self::$Kind => crate::$module::Settings::NAMES,)* }
+            }
+
             /// Returns the kind's own keys, each with its comment.
             pub(crate) const fn keys(self) -> &'static [(&'static str, &'static str)] {
                 match self { $(Self::$Kind => crate::$module::Settings::KEYS,)* }

@@ -24,7 +24,7 @@ pub struct Settings {
 impl StoreKind {
     /// Returns true if a document may state a key for this kind.
     pub fn has_key(self, key: StoreKey) -> bool {
-        self.keys().iter().any(|(own, _)| *own == key.0)
+        self.key_names().contains(&key.0)
     }
 
     /// Returns the kinds for which a key has an effect. A row whose fence is off only keeps the keys of the fence.
@@ -49,7 +49,7 @@ impl Flatten for Settings {
     fn keys() -> &'static [&'static str] {
         static KEYS: LazyLock<Vec<&str>> = LazyLock::new(|| {
             let mut keys = vec![StoreKey::KIND.0];
-            for (key, _) in StoreKind::ALL.iter().flat_map(|kind| kind.keys()) {
+            for key in StoreKind::ALL.iter().flat_map(|kind| kind.key_names()) {
                 if !keys.contains(key) {
                     keys.push(key);
                 }

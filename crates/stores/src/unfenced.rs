@@ -24,6 +24,7 @@ impl Read for Settings {
 }
 
 impl Keys for Settings {
+    const NAMES: &'static [&'static str] = fenced_row::Settings::NAMES;
     const KEYS: &'static [(&'static str, &'static str)] = fenced_row::Settings::KEYS;
 }
 

@@ -36,7 +36,7 @@ const LISTS: [&str; 7] = ["host", "store", "worker", "sweeper", "fault", "expect
 /// Returns all keys of an owner, with those of nested tables. A kind of lock declares its own.
 pub fn keys_of(owner: Owner) -> impl Iterator<Item = &'static str> {
     let of_kinds = locks::KEYS.iter().copied().flatten().filter(move |_| owner == Owner::Lock);
-    owner.keys().iter().copied().chain(of_kinds.map(|(key, _)| *key))
+    owner.keys().iter().copied().chain(of_kinds.copied())
 }
 
 fn is_key(owner: Owner, key: &str) -> bool {

@@ -191,7 +191,8 @@ impl Client<'_> {
             "worker.wait" if let Wait::Poll(every) = self.wait => every.0,
             _ => {
                 let key = key.strip_prefix("lock.")?;
-                self.lock.timer(LockKey(self.lock.keys().iter().find(|(known, _)| *known == key)?.0))?
+                self.lock
+                    .timer(LockKey(locks::KEYS.iter().copied().flatten().find(|known| **known == key)?))?
             }
         })
     }

@@ -35,8 +35,10 @@ pub trait Read {
     fn read(from: &Reader<'_>) -> Self;
 }
 
-/// Comments of the keys of a table.
+/// The keys of a table.
 pub trait Keys {
+    /// The names alone, with which a program need not contain the comments.
+    const NAMES: &'static [&'static str];
     /// Each key with its comment on one line.
     const KEYS: &'static [(&'static str, &'static str)];
 }

@@ -167,7 +167,10 @@ impl Lock {
     }
     /// Returns true if documents can set this key.
     pub fn has_key(&self, key: LockKey) -> bool {
-        self.keys().iter().any(|(known, _)| *known == key.0)
+        fn of<T: LockKind>(_: &T) -> &'static [&'static str] {
+            T::NAMES
+        }
+        each!(self, settings => of(settings)).contains(&key.0)
     }
     /// Returns true if this is one of the [remedies of the kind](Kind::remedies).
     pub fn offers(&self, remedy: RemedyKind) -> bool {

@@ -39,8 +39,8 @@ macro_rules! locks {
 
         /// All kinds, in display order.
         pub const KINDS: &[&Kind] = &[$(crate::$module::Settings::KIND,)*];
-        /// The keys of each kind, with their comments.
-        pub const KEYS: &[&[(&str, &str)]] = &[$(crate::$module::Settings::KEYS,)*];
+        /// The keys of each kind.
+        pub const KEYS: &[&[&str]] = &[$(crate::$module::Settings::NAMES,)*];
         pub(super) const SAMPLES: &[&[LockSample]] = &[$(crate::$module::Settings::SAMPLES,)*];
 
         /// Evaluates `$value` with the settings inside a [`Lock`]. Unlike a trait object, this leaves the methods that a
