@@ -105,7 +105,7 @@ const ACTIONS_MAX: u32 = 100;
 pub struct Dynamodb {
     pub fence: FencedRow,
     /// If true, a put has the condition that its item does not exist.
-    pub(crate) if_absent: bool,
+    pub if_absent: bool,
     /// Duration of a transaction.
     pub transaction: Span,
 }

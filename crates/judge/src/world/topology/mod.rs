@@ -78,9 +78,9 @@ pub struct Topology {
     /// Work of all workers.
     pub jobs: Vec<Job>,
     /// Workers whose shutdown steps go on working after they have released a lock, with that lock.
-    pub(crate) early_releases: Vec<(ProcessId, Rc<str>)>,
+    pub early_releases: Vec<(ProcessId, Rc<str>)>,
     /// Workers whose library keeps no counter in the lock, so that their grants have no tokens.
-    pub(crate) without_tokens: Vec<ProcessId>,
+    pub without_tokens: Vec<ProcessId>,
     /// Workers whose programs start on a schedule.
     pub scheduled: Vec<ProcessId>,
     /// Sidecars with the workers for which they hold locks.
