@@ -117,6 +117,8 @@ pub(crate) trait Service {
     fn next_deadline(&self, now: Now) -> Option<Mono>;
     /// Handles the deadlines that have passed. There may be none.
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput);
+    /// Lists the locks that the server has recorded.
+    fn holders(&self, add: &mut AddHolder<'_>);
     /// Handles a message from another server of the service.
     fn on_peer_message(&mut self, _from: ProcessId, _peer: &Peer, _now: Now, _out: &mut ServiceOutput) {}
     /// Handles a message that another server of the service refused: its process is gone.
@@ -138,6 +140,16 @@ pub(crate) trait Service {
     /// service. `None` if it does not lead.
     fn leader_term(&self) -> Option<u64> {
         Some(0)
+    }
+}
+
+/// Receives a lock, its holder, and the end of its lease if the server knows one.
+pub type AddHolder<'a> = dyn FnMut(&Key, Option<ProcessId>, Option<crate::ClockReading>) + 'a;
+
+impl AnyService {
+    /// Lists the locks that the server has recorded.
+    pub fn holders(&self, add: &mut AddHolder<'_>) {
+        self.get().holders(add);
     }
 }
 

@@ -8,7 +8,9 @@ use anyhow::Result;
 use super::{Violation, sources};
 
 /// Enums of kinds, each with the files and folders that may name its variants.
-const ENUMS: [(&str, &[&str]); 3] = [
+const ENUMS: [(&str, &[&str]); 5] = [
+    ("AnyService", &["crates/locks/"]),
+    ("AnyReplica", &["crates/locks/"]),
     (
         "Lock",
         &[

@@ -38,6 +38,11 @@ impl Claim {
 }
 
 impl ClaimTable {
+    pub(crate) fn holders(&self, add: &mut crate::service::AddHolder<'_>) {
+        self.iter()
+            .for_each(|(lock, claim)| add(lock, Some(claim.holder), claim.expires.then_some(claim.deadline)));
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = (&Key, &Claim)> {
         self.0.iter()
     }

@@ -5,7 +5,7 @@ use kernel::{Mono, Now, Span, StartReason};
 use super::Cache;
 use crate::Note;
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 
 const SCAN_EVERY: Span = Span::from_secs(1);
 
@@ -60,6 +60,12 @@ impl Service for MemoryCache {
             self.cache.apply(&self.cache.next_record(write), true, out);
         }
         self.schedule_scan(now.mono);
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        for (lock, entry) in self.cache().iter() {
+            add(lock, Some(entry.holder), Some(crate::ClockReading::Wall(entry.expiry)));
+        }
     }
 }
 

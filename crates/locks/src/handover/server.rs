@@ -4,7 +4,7 @@ use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
 use super::{Reply, Request};
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
 /// State of one flag.
@@ -140,6 +140,12 @@ impl Service for FlagServer {
             }
             !over
         });
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        for (lock, flag) in self.flags() {
+            add(lock, flag.writer.map(|(_, writer)| writer), flag.until.map(crate::ClockReading::Mono));
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use kernel::{Mono, Now, StartReason};
 
 use crate::claim::ClaimTable;
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{ClockReading, Note, Token};
 
 /// The locks, and the token of the last grant of any lock.
@@ -65,6 +65,10 @@ impl Service for Lab {
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        self.held().holders(add);
     }
 }
 

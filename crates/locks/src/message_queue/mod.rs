@@ -14,7 +14,7 @@ use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
 use crate::claim::{ClaimTable, Reply, Request};
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{ClockReading, GrantId, Key, Note};
 
 /// Reason for which a queue no longer has a message.
@@ -226,6 +226,10 @@ impl Service for MessageQueue {
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        self.held().holders(add);
     }
 }
 

@@ -5,7 +5,7 @@ use kernel::{Keepalive, Map, Mono, Now, ProcessId, Span, StartReason};
 
 use super::{AdvisoryScope, Pool, Reply, Request};
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{Freed, GrantId, Granted, Key, LeaseId, Note, database};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -375,6 +375,12 @@ impl Service for Postgres {
         let closed = self.pool.as_mut().map_or_else(Vec::new, |pool| pool.recycle(now.mono));
         if !closed.is_empty() {
             self.free_disconnected(|backend, _| closed.contains(&backend), now, out);
+        }
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        for (lock, _, holds, _) in self.locks() {
+            holds.iter().for_each(|hold| add(lock, Some(hold.client), None));
         }
     }
 }

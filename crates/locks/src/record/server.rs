@@ -5,7 +5,7 @@ use kernel::{Map, Mono, Now, ProcessId, StartReason};
 use super::{Put, Reply, Request, StoredRecord};
 use crate::kinds::{Describe, Peer, StateView};
 use crate::regions::{Arrived, Item, Region};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
 /// Keeps the versions of different regions apart, as the random ones of real clients are.
@@ -185,6 +185,10 @@ impl Service for Records {
         if let Some(region) = &mut self.region {
             region.on_deadline(now, out);
         }
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        self.iter().for_each(|(lock, kept)| add(lock, kept.record.holder, None));
     }
 }
 

@@ -14,7 +14,7 @@ use kernel::{Map, Mono, Now, Span, StartReason};
 
 use crate::claim::{ClaimTable, next_token};
 use crate::kinds::{Describe, StateView};
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{ClockKind, ClockReading, Key, Note, Token};
 
 const MILLI: Span = Span::from_millis(1);
@@ -94,6 +94,10 @@ impl Service for Redis {
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        self.keys().holders(add);
     }
 }
 

@@ -37,7 +37,7 @@ use self::wait::DeferredReply;
 use crate::claim::{Reply, Request};
 use crate::kinds::{Describe, StateView};
 use crate::redis::Redis;
-use crate::service::{Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 use crate::{Note, kinds};
 
 /// Configuration of one server.
@@ -239,6 +239,10 @@ impl Service for RedisReplicated {
 
     fn leader_term(&self) -> Option<u64> {
         self.is_primary.then_some(self.epoch)
+    }
+
+    fn holders(&self, add: &mut AddHolder<'_>) {
+        self.redis().holders(add);
     }
 }
 
