@@ -75,7 +75,8 @@ fn violations_in(file: &str, text: &str) -> Vec<Violation> {
 fn names_variant(line: &str, name: &str) -> bool {
     line.match_indices(&format!("{name}::")).any(|(start, prefix)| {
         let is_whole_name = !line[..start].ends_with(char::is_alphanumeric);
-        is_whole_name && matches!(line.as_bytes()[start + prefix.len()..], [b'A'..=b'Z', b'a'..=b'z' | b'0'..=b'9', ..] | [b'{' | b'*', ..])
+        let rest = &line.as_bytes()[start + prefix.len()..];
+        is_whole_name && matches!(rest, [b'A'..=b'Z', b'a'..=b'z' | b'0'..=b'9', ..] | [b'{' | b'*', ..])
     })
 }
 
