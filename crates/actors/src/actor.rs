@@ -1,6 +1,6 @@
 //! The state machine of a process. It passes each input to the lock server, store or worker.
 
-use kernel::{Input, Machine, MapOutbox, Now, Outbox, Rng, StartReason};
+use kernel::{Input, Machine, MapOutbox, Mono, Now, Outbox, QuietRounds, Rng, Span, StartReason};
 
 use crate::types::{Disk, Msg, Role, SimTypes, Timer};
 use crate::{BackgroundWriter, GrantChecker, Sidecar, Sweeper, Worker};
@@ -23,11 +23,13 @@ pub enum Actor {
 }
 
 impl Actor {
-    /// Returns the number of deadlines that the process checks at each input: a measure of the time
-    /// that an input takes.
-    pub fn deadline_count(&self) -> usize {
+    /// Returns the steps that an input costs beyond its records. An input of a server with tens of thousands of sessions takes
+    /// as long as many other inputs.
+    pub fn extra_steps(&self) -> u64 {
+        /// Number of deadlines that a server can scan in the time of one step.
+        const DEADLINES_PER_STEP: u64 = 64;
         match self {
-            Self::Lock(server, _) => server.deadline_count(),
+            Self::Lock(server, _) => server.deadline_count() as u64 / DEADLINES_PER_STEP,
             Self::Worker(_)
             | Self::Store(..)
             | Self::Journal(_)
@@ -95,6 +97,23 @@ impl Machine for Actor {
             Self::Sweeper(sweeper) => Self::Sweeper(sweeper.start(rng)),
             Self::Sidecar(sidecar) => Self::Sidecar(sidecar.start(start, rng)),
             Self::BackgroundWriter(background_writer) => Self::BackgroundWriter(background_writer.start(rng)),
+        }
+    }
+
+    // A skipped round counts its records as steps, so no input of it may cost more.
+    fn quiet_rounds(&self, timer: Timer, now: Mono) -> Option<QuietRounds<'_>> {
+        let (Self::Lock(server, _), Timer::Lock(timer)) = (self, timer) else { return None };
+        server.quiet_rounds(timer, now).filter(|_| self.extra_steps() == 0)
+    }
+
+    fn answers_quietly(&self, sender: &Self) -> bool {
+        let (Self::Lock(server, _), Self::Lock(leader, _)) = (self, sender) else { return false };
+        server.answers_quietly(leader) && self.extra_steps() == 0
+    }
+
+    fn skip_rounds(&mut self, skipped: Span) {
+        if let Self::Lock(server, _) = self {
+            server.skip_rounds(skipped);
         }
     }
 

@@ -21,7 +21,7 @@ pub use background_writer::BackgroundWriter;
 pub use grant_checker::{GrantChecker, GrantCheckerConfig};
 pub use sidecar::LockStatus;
 pub use sidecar::{Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
-pub use steps::{run_until, step};
+pub use steps::{run_until, skip_quiet_rounds, step};
 pub use sweeper::{HeldBack, Sweeper, SweeperConfig, SweeperNote, WatchedWorkers};
 pub use worker::LockHandle;
 pub use worker::SecondAcquire;

@@ -20,3 +20,9 @@ pub fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes
 pub fn run_until(world: &mut World<Actor>, until: SimTime, inputs: u64) {
     while world.inputs_taken() < inputs && world.step_until(until, &mut Trace::off()) {}
 }
+
+/// See [`World::skip_quiet_rounds`].
+#[inline(never)]
+pub fn skip_quiet_rounds(world: &mut World<Actor>, until: SimTime, records_max: u64) -> u64 {
+    world.skip_quiet_rounds(until, records_max)
+}

@@ -79,6 +79,8 @@ pub struct Trial {
     /// Steps so far, and their maximum.
     steps: u64,
     budget: u64,
+    /// True if heartbeats between servers that change nothing are only counted.
+    skips_rounds: bool,
 }
 
 impl Trial {
@@ -101,7 +103,14 @@ impl Trial {
             horizon: SimTime::ZERO + scenario.duration.0,
             steps: 0,
             budget,
+            skips_rounds: scenario.lock.log().is_some(),
         }
+    }
+
+    /// Returns a trial that simulates every heartbeat. It has the same results, and tests compare them.
+    #[must_use]
+    pub fn without_skips(self) -> Self {
+        Self { skips_rounds: false, ..self }
     }
 
     /// Returns the simulated time.
@@ -120,11 +129,16 @@ impl Trial {
     }
 
     fn advance(&mut self, until: SimTime) {
-        while !self.is_spent()
-            && let Some(taken) = step(&mut self.world, until, &mut self.trace)
-        {
-            self.steps += taken;
+        while !self.is_spent() && self.step(until, until).is_some() {}
+    }
+
+    /// Handles the next event that is due up to and including `until`, after quiet rounds before `skip_until`.
+    fn step(&mut self, until: SimTime, skip_until: SimTime) -> Option<()> {
+        if self.skips_rounds {
+            self.steps += actors::skip_quiet_rounds(&mut self.world, skip_until, self.budget - self.steps);
         }
+        self.steps += step(&mut self.world, until, &mut self.trace)?;
+        Some(())
     }
 
     /// Sets the budget to this number of further steps.
@@ -251,12 +265,16 @@ impl Trial {
     /// Advances to `until`. If all workers are over after `early_from`, in microseconds, returns the result there if it is
     /// final. That is tried only once.
     fn advance_or_end(&mut self, until: SimTime, early_from: &mut Option<i64>) -> Option<(Judged, Facts)> {
+        // The run can end with the first event after `from`, which may be a heartbeat.
+        let mut has_passed = false;
         while let Some(from) = *early_from
             && !self.is_spent()
         {
-            self.steps += step(&mut self.world, until, &mut self.trace)?;
+            let is_limited = !has_passed && from < until.display_micros();
+            self.step(until, if is_limited { SimTime::from_micros(from.unsigned_abs()) } else { until })?;
             // The instant does not decide the result, so it must not limit a region.
-            if self.now().display_micros() > from && self.are_workers_over() {
+            has_passed = self.now().display_micros() > from;
+            if has_passed && self.are_workers_over() {
                 *early_from = None;
                 let facts = self.facts();
                 let (judged, is_over) = self.judge_now(&facts, false, false);
@@ -407,9 +425,6 @@ impl Trial {
     }
 }
 
-/// Number of deadlines that a server can scan in the time of one step.
-const DEADLINES_PER_STEP: u64 = 64;
-
 /// Handles the next event that is due up to and including `until`. Returns its cost in steps, or
 /// `None` if there is no such event.
 pub fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes>) -> Option<u64> {
@@ -421,7 +436,5 @@ pub fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes
     // Notes other than Raft's become facts, events and marks, so they cost eight steps.
     let is_costly = |record: &&Record<SimTypes>| matches!(&record.what, RecordKind::Noted(note) if !matches!(note, Note::Raft(_)));
     let costly = trace.records()[kept..].iter().filter(is_costly).count() as u64;
-    // An input of a server with tens of thousands of sessions takes as long as many other inputs.
-    let deadlines = world.machine(world.latest_taker()).deadline_count() as u64;
-    Some(trace.count() - count + 7 * costly + deadlines / DEADLINES_PER_STEP)
+    Some(trace.count() - count + 7 * costly + world.machine(world.latest_taker()).extra_steps())
 }

@@ -76,7 +76,7 @@ pub use linear::{LastEvent, Region, STEP_MICROS, observe};
 pub use link::LinkSpec;
 pub use machine::{
     DiskState, Effect, Effects, EventName, Input, Keepalive, Machine, MachineTypes, MapOutbox, Now, Outbox,
-    StartReason,
+    QuietRounds, StartReason,
 };
 pub use map::Map;
 pub use plan::{HORIZON_MAX, HostId, HostSpec, MEMBERS_MAX, Plan, ProcessId, ProcessSpec};

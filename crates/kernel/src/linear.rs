@@ -99,6 +99,11 @@ impl LastEvent {
         self.0.set(self.0.get().max(now));
     }
 
+    /// Returns true if the last event has the same slope as `time`, so that their order limits no region.
+    pub(crate) fn moves_with(&self, time: SimTime) -> bool {
+        self.0.get().to_parts().1 == time.to_parts().1
+    }
+
     /// Keeps the order of the last event and one at `now` that does not use the object, but depends
     /// on its state.
     #[inline]

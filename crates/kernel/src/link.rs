@@ -160,6 +160,24 @@ impl Links {
         }
     }
 
+    /// Returns the longest delay of a link that delivers each message once. `None` also if its delay or its last event has another
+    /// slope than messages that are sent at `at`.
+    pub(crate) fn reliable_delay(&self, from: HostId, to: HostId, at: SimTime) -> Option<Span> {
+        let link = from.index() * self.hosts + to.index();
+        let (spec, _) = &self.specs[link];
+        let is_reliable = spec.loss.times == 0
+            && spec.duplicate.times == 0
+            && !self.active.iter().any(|active| active.pairs.contains(&(from, to)));
+        let is_steady =
+            !spec.delay.is_varied() && !spec.jitter.is_varied() && self.last_events[link].moves_with(at);
+        (from != to && is_reliable && is_steady).then(|| spec.delay + spec.jitter)
+    }
+
+    /// Counts messages that are not simulated, so that later ones get their own draws.
+    pub(crate) fn count_unsent(&mut self, from: HostId, to: HostId, count: u64) {
+        self.sent[from.index() * self.hosts + to.index()] += count;
+    }
+
     /// Decides the delivery of message number `count` of this kind, sent at `now` with a delay of `after`.
     /// Partitions are checked first, and the earliest one counts. Then losses are drawn; of several
     /// faults on a link, the highest probability counts. Delays add up.

@@ -178,6 +178,34 @@ pub trait Machine: Clone + Debug {
     fn role_rank(&self, _role: <Self::Types as MachineTypes>::Role) -> Option<u64> {
         None
     }
+
+    /// Returns the rounds that this timer begins at `now`, if they are quiet as far as this machine is concerned. Only
+    /// [`World::skip_quiet_rounds`](crate::World::skip_quiet_rounds) calls this and the next two functions.
+    fn quiet_rounds(
+        &self,
+        _timer: <Self::Types as MachineTypes>::Timer,
+        _now: Mono,
+    ) -> Option<QuietRounds<'_>> {
+        None
+    }
+
+    /// Returns true if the rounds of `sender` are also quiet for this machine.
+    fn answers_quietly(&self, _sender: &Self) -> bool {
+        false
+    }
+
+    /// Prepares for a next round that comes this much later, as if the rounds in between had happened.
+    fn skip_rounds(&mut self, _skipped: Span) {}
+}
+
+/// Periodic exchanges, such as heartbeats, in which a process sends one message to each other member, and each answers
+/// once. They make no notes and no writes, and each round replaces all that the one before has changed.
+#[derive(Clone, Copy, Debug)]
+pub struct QuietRounds<'a> {
+    /// Time between the beginnings of two rounds, on the sender's clock.
+    pub period: Span,
+    /// The sender and its peers.
+    pub members: &'a [ProcessId],
 }
 
 /// Receives the effects of a machine, or of a part of a machine, in order.

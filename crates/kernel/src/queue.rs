@@ -175,9 +175,21 @@ impl Queue {
         self.keys.last().map(|key| key.at())
     }
 
+    /// Returns the time of the entry after the next one.
+    pub(crate) fn second_at(&self) -> Option<SimTime> {
+        self.keys.iter().nth_back(1).map(|key| key.at())
+    }
+
     #[inline]
     pub(crate) fn pop(&mut self) -> Option<(SimTime, Seq, Due)> {
-        let key = self.keys.pop()?;
+        let next = self.peek();
+        self.keys.pop();
+        next
+    }
+
+    #[inline]
+    pub(crate) fn peek(&self) -> Option<(SimTime, Seq, Due)> {
+        let key = *self.keys.last()?;
         let what = key.what();
         let process = ProcessId((what >> SLOT_BITS) as u16);
         let due = match what & INBOX_SLOT {

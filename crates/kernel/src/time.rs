@@ -144,6 +144,10 @@ impl Wall {
 }
 
 impl Span {
+    /// Returns true if the duration depends on the varied one.
+    pub(crate) const fn is_varied(self) -> bool {
+        self.0.slope_bits() != 0
+    }
     /// Zero duration.
     pub const ZERO: Self = Self(Linear::ZERO);
     /// Longer than every other duration.

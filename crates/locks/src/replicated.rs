@@ -279,6 +279,9 @@ impl Member {
     pub fn raft(&self) -> &Raft<App> {
         &self.raft
     }
+    pub(crate) fn raft_mut(&mut self) -> &mut Raft<App> {
+        &mut self.raft
+    }
     /// Returns this member's replica of the service.
     pub fn service(&self) -> &AnyReplica {
         &self.service

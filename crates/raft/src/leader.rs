@@ -94,6 +94,18 @@ impl Leader {
         Some(self.check_due)
     }
 
+    pub(crate) const fn is_tick_due_at(&self, now: Mono) -> bool {
+        self.tick_due.display_micros() == now.display_micros()
+    }
+
+    /// Counts ticks whose heartbeats all followers have answered. The leader is at index `me`.
+    pub(crate) fn skip_ticks(&mut self, me: usize, skipped: Span) {
+        self.tick_due = self.tick_due + skipped;
+        for (_, progress) in self.progress.iter_mut().enumerate().filter(|(position, _)| *position != me) {
+            progress.heard = progress.heard.map(|heard| heard + skipped);
+        }
+    }
+
     /// Reports if a majority satisfies the condition. The leader itself, at index `me`, always
     /// does.
     fn majority_of(&self, me: usize, satisfies: impl Fn(&Progress) -> bool) -> bool {

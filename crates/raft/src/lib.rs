@@ -51,6 +51,7 @@ mod message;
 mod node;
 mod note;
 mod progress;
+mod quiet;
 mod quorum;
 mod read;
 mod replication;

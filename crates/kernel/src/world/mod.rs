@@ -8,6 +8,7 @@ mod faults;
 mod host_probes;
 mod monitors;
 mod planning;
+mod rounds;
 mod targets;
 
 use std::ops::Range;

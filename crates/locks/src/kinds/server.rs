@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kernel::{Input, MapOutbox, Now, Outbox, Rng, StartReason};
+use kernel::{Input, MapOutbox, Mono, Now, Outbox, QuietRounds, Rng, Span, StartReason};
 
 use super::{Disk, Msg, ServerTimer, ServerTypes};
 use crate::{etcd, replicated, service};
@@ -112,6 +112,36 @@ impl Server {
             Self::Etcd(server) => server.deadline_count(),
             Self::Single(_) => 0,
             Self::Member(member) => member.deadline_count(),
+        }
+    }
+
+    /// See [`Machine::quiet_rounds`](kernel::Machine::quiet_rounds). A member does nothing after a heartbeat that it has not
+    /// done after its last input.
+    pub fn quiet_rounds(&self, timer: ServerTimer, now: Mono) -> Option<QuietRounds<'_>> {
+        match (self, timer) {
+            (Self::Etcd(server), ServerTimer::Etcd(etcd::ServerTimer::Raft(timer))) => {
+                server.raft().quiet_rounds(timer, now)
+            }
+            (Self::Member(member), ServerTimer::Member(replicated::MemberTimer::Raft(timer))) => {
+                member.raft().quiet_rounds(timer, now)
+            }
+            _ => None,
+        }
+    }
+
+    pub fn answers_quietly(&self, leader: &Self) -> bool {
+        match (self, leader) {
+            (Self::Etcd(server), Self::Etcd(leader)) => server.raft().follows_quietly(leader.raft()),
+            (Self::Member(member), Self::Member(leader)) => member.raft().follows_quietly(leader.raft()),
+            _ => false,
+        }
+    }
+
+    pub fn skip_rounds(&mut self, skipped: Span) {
+        match self {
+            Self::Etcd(server) => server.raft_mut().skip_rounds(skipped),
+            Self::Member(member) => member.raft_mut().skip_rounds(skipped),
+            Self::Single(_) => {}
         }
     }
 

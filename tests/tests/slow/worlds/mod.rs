@@ -14,6 +14,7 @@ mod locks;
 mod presets;
 mod reference;
 mod seek;
+mod skips;
 mod stores;
 mod workers;
 

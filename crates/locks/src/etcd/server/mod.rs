@@ -179,6 +179,9 @@ impl Server {
     pub fn raft(&self) -> &Raft<App> {
         &self.raft
     }
+    pub(crate) fn raft_mut(&mut self) -> &mut Raft<App> {
+        &mut self.raft
+    }
     /// Returns this member's copy of the replicated state.
     pub fn state(&self) -> &State {
         &self.state
