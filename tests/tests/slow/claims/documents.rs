@@ -1,7 +1,9 @@
 //! The documents whose claims are attacked.
 
+use std::path::Path;
+
 use document::Document;
-use fencepost_tests::documents::in_folder;
+use fencepost_tests::documents::{in_folder, of_file};
 
 use super::draft::{Draft, text};
 use super::draw::{network_delay, one_in};
@@ -18,6 +20,11 @@ fn named(source: &str, folder: &str) -> Vec<Named> {
 /// Returns documents about which it is easy to claim too much.
 pub(super) fn inputs() -> Vec<Named> {
     named("inputs", "tests/slow/claims/inputs")
+}
+
+/// Returns a generated document that has refuted a claim. Its seed gives another one whenever the JSON Schema changes.
+pub(super) fn found(name: &str) -> Document {
+    of_file(&Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/slow/claims/found/{name}.toml")))
 }
 
 pub(super) fn cases() -> Vec<Named> {

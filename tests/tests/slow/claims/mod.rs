@@ -181,14 +181,14 @@ fn sheets_of_inputs_hold() {
 /// The candidate polls less often than the lease lasts, so only a crash after a later renewal shows the longest takeover.
 #[test]
 fn a_takeover_with_rare_polls_has_its_witness() {
-    attack(&documents::generated([20_815_000_073].into_iter()), &["tolerances"], SAMPLE_DRAWS)
+    attack(&[("found/rare-polls".to_owned(), documents::found("rare-polls"))], &["tolerances"], SAMPLE_DRAWS)
         .assert_holds(1);
 }
 
 /// The workers have hosts of their own, so the server of the stopped one keeps leading. Each hold ends with a loss.
 #[test]
 fn a_takeover_from_a_server_without_a_worker_has_no_bound() {
-    let (document, figure) = (generated::document(20_819_000_022), Figure::TakeoverStop);
+    let (document, figure) = (documents::found("server-without-a-worker"), Figure::TakeoverStop);
     let sheet = ToleranceSearch::of_figures(&document, &[figure], Effort::Full).unwrap().finish();
     assert!(matches!(sheet.figures[0].limit, Limit::Beyond(_)), "{:?}", sheet.figures[0].limit);
 }
@@ -229,7 +229,7 @@ fn the_idle_time_of_a_cell_covers_the_worst_polls() {
 /// The stop time comes before the renewal, so a worker that has waited can lose the lock at once.
 #[test]
 fn no_job_is_short_enough_for_a_session_that_is_nearly_over() {
-    let document = generated::document(100_103_000_335);
+    let document = documents::found("session-nearly-over");
     let sheet = ToleranceSearch::of_figures(&document, &[Figure::Job], Effort::Full).unwrap().finish();
     assert_eq!(sheet.figures[0].limit, Limit::At(explore::Extent::Time(Span::ZERO)));
 }
@@ -274,7 +274,7 @@ fn assert_finds_pause(input: &str, longest: Span) {
 /// Pauses of 8 s do no damage here, but one of 4.527 s does.
 #[test]
 fn an_interrupted_search_calls_no_pause_safe_that_a_shorter_one_refutes() {
-    let document = generated::document(20_817_000_188);
+    let document = documents::found("shorter-pause");
     let mut search = LongestSafeSearch::new(&document, "f").unwrap();
     let mut longest = None;
     while !search.advance(50) {
