@@ -148,8 +148,6 @@ fn page_tests(context: &Context<'_>) -> Result<Program> {
 fn page_tests_with(context: &Context<'_>, cargo: Program) -> Result<Program> {
     Ok(cargo
         .args(["test", "--test", "page"])
-        // These tests mostly wait for the browser. Optimizing them would take minutes.
-        .args(["--config", "profile.dev.package.fencepost-tests.opt-level=0"])
         .args(native::WITH_NETWORK)
         .arg("--")
         .dir(&context.project.root)
