@@ -345,16 +345,18 @@ impl Sweep {
         hit
     }
 
-    /// If two workers have held the lock in a run, the same fault comes next at the start with which a write falls into that time.
+    /// If two workers have held the lock in a run, the same fault comes next at the starts with which a write can fall into that time.
     fn move_overlap(&mut self, case: Case, facts: &Facts) {
         let fault = &mut self.faults[case.fault];
         let (first, last) = fault.range;
         if !fault.has_moved_overlap
-            && let Some(at) = self.survey.start_with_write_in_overlap(case.at, facts)
-            && (first..=last).contains(&steps(at))
+            && let Some((holder, moved)) = self.survey.start_with_write_in_overlap(case.at, facts)
+            && (first..=last).contains(&steps(moved))
         {
             fault.has_moved_overlap = true;
-            self.waiting.push(Case { at, ..case });
+            let in_silence = self.survey.start_of_silence_before_write(holder);
+            let in_silence = in_silence.filter(|at| (first..=last).contains(&steps(*at)));
+            self.waiting.extend(in_silence.into_iter().chain([moved]).map(|at| Case { at, ..case }));
         }
     }
 

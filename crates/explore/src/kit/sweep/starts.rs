@@ -1,5 +1,6 @@
 //! The starts of a fault: in the gaps between the moments of its target in the run without it.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use document::model::FaultKind;
@@ -99,10 +100,10 @@ impl Survey {
         self.starts(entry).into_iter().take_while(|start| start.round == 0).map(|start| start.at)
     }
 
-    /// If a holder has not yet noticed its loss when its successor begins, in the run of a fault from `at`, returns the later
-    /// start with which its next write is due in the middle of that overlap. No moment marks it, because the holder
-    /// learns of the loss by a heartbeat.
-    pub(super) fn start_with_write_in_overlap(&self, at: Span, facts: &Facts) -> Option<Span> {
+    /// If a holder has not yet noticed its loss when its successor begins, in the run of a fault from `at`, returns that holder,
+    /// and the later start with which its next write is due in the middle of that overlap. No moment marks it, because the
+    /// holder learns of the loss by a heartbeat.
+    pub(super) fn start_with_write_in_overlap(&self, at: Span, facts: &Facts) -> Option<(ProcessId, Span)> {
         let time = |at: SimTime| Span::from_micros(at.display_micros().unsigned_abs());
         facts.beliefs.iter().find_map(|hold| {
             let noticed = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
@@ -120,8 +121,24 @@ impl Survey {
                 return None;
             }
             let write = self.moments.iter().find(is_next_write)?;
-            Some(span(steps(at + write.at.saturating_sub(middle))))
+            Some((hold.worker, span(steps(at + write.at.saturating_sub(middle)))))
         })
+    }
+
+    /// Returns the start after which a holder hears nothing for the longest time before it writes. A holder that checks its
+    /// lock at intervals notices a loss at the same time for all starts between two checks, so only this one may reach a write.
+    pub(super) fn start_of_silence_before_write(&self, holder: ProcessId) -> Option<Span> {
+        let writes_at = |at: Span| {
+            let later = &self.moments[self.moments.partition_point(|moment| moment.at < at)..];
+            let mut then = later.iter().take_while(|moment| moment.at == at);
+            then.any(|moment| moment.kind.who == holder && matches!(moment.kind.what, Event::Send(_)))
+        };
+        let inputs = &self.inputs[holder.index()];
+        let silences = inputs.silences(SimTime::ZERO..SimTime::ZERO + self.scenario.duration.0);
+        let first_of_longest = silences
+            .filter(|silence| writes_at(silence.end))
+            .min_by_key(|silence| Reverse(silence.end.saturating_sub(silence.start)))?;
+        Some(inputs.just_after(SimTime::ZERO + first_of_longest.start))
     }
 
     /// A worker has its own moments. Its clock, and every other process, also has those of the workers that do the job.
