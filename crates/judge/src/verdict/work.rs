@@ -86,7 +86,10 @@ fn is_claim_abandoned(activity: &Activity<'_>, store: ProcessId) -> bool {
     let facts = activity.facts;
     let Some(claim) = last_claim(facts, store) else { return false };
     let next = facts.incidents.iter().find(|incident| {
-        incident.process == claim.worker && incident.record > claim.record && incident.what.ends_pass()
+        // A late copy of a claim can arrive after its worker has finished.
+        let has_overtaken = incident.what == IncidentKind::Finished && incident.at > claim.sent;
+        let follows = incident.record > claim.record && incident.what.ends_pass();
+        incident.process == claim.worker && (follows || has_overtaken)
     });
     next.map_or_else(|| activity.is_final(claim.worker), |next| next.what != IncidentKind::Finished)
 }
