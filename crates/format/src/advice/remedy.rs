@@ -152,6 +152,8 @@ catalogue! {
         "a stop that does not wait for a pending renewal", "stop without waiting for a pending renewal";
     KeepRenewing Correction Any "renew",
         "renewals that continue after failures", "keep renewing after failures";
+    RepeatRenewal Correction Any "renew",
+        "further attempts after a failed renewal", "repeat a failed renewal";
     RenewInShutdown Correction Any "renew",
         "renewals until the work has ended, also after a signal to stop", "keep renewing during the shutdown";
     RenewOwnLease Correction Any "owner",

@@ -26,10 +26,10 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | OneClock | HolderDuration | RememberRecord | MonotonicServer | ConfirmedReads | PreVote
         | SessionPooler | TransactionScope | Persistence | ReleaseLostClaim | MonotonicLease
         | MonotonicSchedule | CountSuspension | CountFromRequest | NonBlocking | KeepRenewing
-        | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects | ReconnectLonger
-        | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence | AcceptEqualToken
-        | UniqueEtags | KeepTimestamp | VerifyTransactions | KeepLatestExpiry | StableIdentity
-        | NoHealthCheck | MinReplicas => settings::risks,
+        | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
+        | ReconnectLonger | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence
+        | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | KeepLatestExpiry
+        | StableIdentity | NoHealthCheck | MinReplicas => settings::risks,
         TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
         OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
         | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease | GiveUpLater => settings::worker,

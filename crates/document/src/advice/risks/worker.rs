@@ -65,6 +65,12 @@ fn renewals(client: &Client<'_>, all: &mut Risks) {
             .remedy(Remedy::KeepRenewing, &ENDLESS.to_string())
             .cause(Sign::LostWhileRunning, &format!("stops renewing after {most} failure{plural}"));
     }
+    if client.renews
+        && set.attempts.is_some_and(|attempts| client.retry.times(attempts.into()) < client.every)
+    {
+        add(all, WorkerKey::RENEW_ATTEMPTS, |worker| renew(worker).attempts = None)
+            .remedy(Remedy::RepeatRenewal, &ENDLESS.to_string());
+    }
     if set.during_shutdown == Some(false) && client.renews {
         add(all, WorkerKey::RENEW_DURING_SHUTDOWN, |worker| renew(worker).during_shutdown = None)
             .remedy(Remedy::RenewInShutdown, "true")
