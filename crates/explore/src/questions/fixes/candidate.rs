@@ -292,11 +292,16 @@ impl Attempt<'_> {
         }
         // Another duration also moves the renewals, so the starts that have failed before do not stand for all.
         let fixed = || self.fixed(&goal.document, duration);
-        let depends_on_start = removes
+        let can_be_luck = candidate.can_be_luck(goal);
+        let fails_elsewhere = removes
             && duration.is_some()
-            && candidate.can_be_luck(goal)
+            && (can_be_luck || failure == Failure::Stuck)
             && (failing > 0
                 || runner.beside_budget(|runner| fails_at_another_start(runner, goal, &fixed))?);
+        let depends_on_start = fails_elsewhere && can_be_luck;
+        if fails_elsewhere && !can_be_luck {
+            failing = failing.max(1);
+        }
         let overlaps = removes
             && failure == Failure::Damage
             && after.verdict.concurrent_work > Span::ZERO
