@@ -18,7 +18,8 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes, lead: &str
     let widths_with = |text: fn(&CellText) -> String| -> Vec<usize> {
         let width_of = |(column, (above, below)): (&usize, &(&str, &str))| {
             let cells = table.rows.iter().filter_map(|row| table.cell_text(row, *column, fixes));
-            let widest = cells.map(|cell| text(&cell).chars().count()).max().unwrap_or(0);
+            let both = cells.flat_map(|cell| [Some(text(&cell)), of_work(&cell).map(|work| text(&work))]);
+            let widest = both.flatten().map(|label| label.chars().count()).max().unwrap_or(0);
             above.len().max(below.len()).max(widest) + 1
         };
         shown.iter().zip(&titles).map(width_of).collect()
@@ -53,21 +54,48 @@ pub(super) fn push(out: &mut Styled, table: &FixTable, fixes: &Fixes, lead: &str
         let number = if row.fix.is_some() { format!("{number}. ") } else { String::new() };
         let label = wrap.item(&number, &table.label(row, fixes));
         let is_beside = indent >= LABEL_MIN || label.chars().count() < indent;
-        let (first, rest) = if is_beside { label.split_once('\n').unwrap_or_default() } else { ("", "") };
+        let (first, mut rest) = if is_beside { label.split_once('\n').unwrap_or_default() } else { ("", "") };
         if !is_beside {
             out.push(&label);
         }
-        out.push(&format!("{first:indent$}"));
-        for (place, (column, width)) in shown.iter().zip(&widths).enumerate() {
-            let width = if place + 1 == shown.len() { 0 } else { *width };
-            let cell = table.cell_text(row, *column, fixes);
-            let label = cell.as_ref().map_or_else(|| Mark::Unknown.sign().to_owned(), text);
-            out.paint(tone(cell.map_or(Mark::Unknown, |cell| cell.mark)), &format!("{label:width$}"));
+        let cells: Vec<_> = shown.iter().map(|column| table.cell_text(row, *column, fixes)).collect();
+        let marks = cells.iter().map(|cell| match cell {
+            Some(cell) => (cell.mark, text(cell)),
+            None => (Mark::Unknown, Mark::Unknown.sign().to_owned()),
+        });
+        push_line(out, &format!("{first:indent$}"), &marks.map(Some).collect::<Vec<_>>(), &widths);
+        let work = cells.iter().map(|cell| of_work(cell.as_ref()?).map(|work| (work.mark, text(&work))));
+        let work: Vec<_> = work.collect();
+        if work.iter().any(Option::is_some) {
+            let (second, further) = rest.split_once('\n').unwrap_or_default();
+            push_line(out, &format!("{second:indent$}"), &work, &widths);
+            rest = further;
         }
-        out.push(&format!("\n{rest}"));
+        out.push(rest);
     }
     out.push(&format!("\n{}", legend(&table.legend())));
     out.push(&notes(table.remarks(fixes)));
+}
+
+/// Adds a line of cells, each with the mark that gives its colour.
+fn push_line(out: &mut Styled, label: &str, cells: &[Option<(Mark, String)>], widths: &[usize]) {
+    out.push(label);
+    let mut gap = 0;
+    for (cell, width) in cells.iter().zip(widths) {
+        if let Some((mark, text)) = cell {
+            out.push(&" ".repeat(gap));
+            out.paint(tone(*mark), text);
+            gap = width - text.chars().count();
+        } else {
+            gap += width;
+        }
+    }
+    out.push("\n");
+}
+
+/// Returns the second line of a cell.
+fn of_work(cell: &CellText) -> Option<CellText> {
+    Some(CellText { mark: cell.work?, work: None, ..cell.clone() })
 }
 
 /// Returns the word of a mark without its sign, if it has one.

@@ -50,6 +50,15 @@ impl Mark {
         row.into_iter().max() == Some(Self::Unknown)
     }
 
+    pub(crate) const fn stops_work(self) -> bool {
+        matches!(self, Self::StuckLock | Self::NotDone)
+    }
+
+    /// Returns true for a mark that is about the data, and after which a search still looks for work that stops.
+    pub(crate) const fn can_hide_work(self) -> bool {
+        matches!(self, Self::GrantedTwice | Self::Unknown)
+    }
+
     /// Returns the failure for which the catalogue has remedies.
     pub(crate) fn failure(self) -> Option<Failure> {
         Failure::ALL.into_iter().find(|failure| Self::of_failure(*failure) == self)

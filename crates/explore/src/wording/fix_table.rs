@@ -147,6 +147,10 @@ impl FixTable {
         let cell = self.shown_cell(row, column)?;
         let mut text = CellText::new(cell.mark(), cell.text(fixes), cell.covered.as_ref());
         text.is_new = cell.is_new || cell.has_new_mark;
+        if let Some(work) = self.shown_work(row, column) {
+            text.work = Some(work.mark());
+            text.result = format!("{} {}", text.result, work.work_text());
+        }
         if self.columns[column] == FixColumn::OwnRetry {
             text.basis = format!("{OWN_RETRY} {}", text.basis).trim_end().to_owned();
         } else if row.fix.is_some_and(|index| fixes.fixes[index].needs_operator()) && cell.changes.is_none() {
@@ -159,9 +163,11 @@ impl FixTable {
     pub fn legend(&self) -> Vec<String> {
         let mut texts = Vec::new();
         for column in self.shown_columns() {
-            for cell in self.rows.iter().filter_map(|row| self.shown_cell(row, column)) {
+            for row in &self.rows {
+                let Some(cell) = self.shown_cell(row, column) else { continue };
                 let is_new = cell.is_new || cell.has_new_mark;
-                texts.push(CellText { is_new, ..CellText::new(cell.mark(), String::new(), None) });
+                let work = self.shown_work(row, column).map(FixCell::mark);
+                texts.push(CellText { is_new, work, ..CellText::new(cell.mark(), String::new(), None) });
             }
         }
         CellText::legend(&texts)
@@ -232,6 +238,15 @@ impl FixTable {
 
     /// Returns the field `table` of the report of `fencepost fix --json`. `document` is the examined one.
     pub fn json(&self, fixes: &Fixes, document: &Document) -> Value {
+        let link_of = |cell: &FixCell| Some(link(&FixCell::run(document, cell.changes.as_ref()?)?));
+        let work = |work: &FixCell| {
+            json!({
+                "mark": work.mark().name(),
+                "text": work.work_text(),
+                "set": work.changes.as_deref().map(set),
+                "link": link_of(work),
+            })
+        };
         let cell = |(column, cell): (&FixColumn, &Option<FixCell>)| {
             let cell = cell.as_ref()?;
             let value = json!({
@@ -245,7 +260,8 @@ impl FixTable {
                 "text": cell.text(fixes),
                 "coverage": cell.covered.as_ref().map(Covered::json),
                 "set": cell.changes.as_deref().map(set),
-                "link": cell.changes.as_ref().and_then(|changes| FixCell::run(document, changes)).as_ref().map(link),
+                "link": link_of(cell),
+                "work": cell.work.as_deref().map(work),
             });
             Some((column.name().to_owned(), value))
         };
@@ -267,14 +283,23 @@ impl FixTable {
 }
 
 impl FixCell {
-    /// Returns the result in a sentence: "Damage if the holder is paused."
-    pub fn text(&self, fixes: &Fixes) -> String {
-        let (mark, damage) = (self.mark(), fixes.noun(Failure::Damage));
-        let when = if self.deviation == Deviation::AsWritten {
+    fn when(&self) -> String {
+        if self.deviation == Deviation::AsWritten {
             "in this run".to_owned()
         } else {
             format!("if {}", self.deviation)
-        };
+        }
+    }
+
+    /// Returns the sentence of a result for the work that follows one for the data.
+    fn work_text(&self) -> String {
+        let result = if self.mark() == Mark::NotDone { "The job is not done" } else { "The lock is stuck" };
+        format!("{result} {}.", self.when())
+    }
+
+    /// Returns the result in a sentence: "Damage if the holder is paused."
+    pub fn text(&self, fixes: &Fixes) -> String {
+        let (mark, damage, when) = (self.mark(), fixes.noun(Failure::Damage), self.when());
         let mut text = match mark {
             Mark::Unknown if self.changes.is_none() => return "Unknown: no run was made.".to_owned(),
             Mark::Unknown => return unknown(self.covered.as_ref()),

@@ -13,6 +13,8 @@ pub(super) const OWN_RETRY: &str = "A holder that gets no answer from its store 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CellText {
     pub mark: Mark,
+    /// The second mark, if `mark` is about the data and the work stops too.
+    pub work: Option<Mark>,
     /// True if the scenario as it is has a better result.
     pub is_new: bool,
     /// The result, and the fault of the cell's run: "Damage if the holder is paused."
@@ -31,7 +33,14 @@ impl CellText {
             Some(_) | None => String::new(),
         };
         let lacks_budget = covered.is_some_and(|covered| !covered.is_complete && !covered.lacks_end_of_job);
-        Self { mark, is_new: false, result, basis, can_search_longer: mark == Mark::Unknown && lacks_budget }
+        Self {
+            mark,
+            work: None,
+            is_new: false,
+            result,
+            basis,
+            can_search_longer: mark == Mark::Unknown && lacks_budget,
+        }
     }
 
     /// Returns the sign of the mark with its word, or with "new": "! stuck", "✗ new".
@@ -51,8 +60,9 @@ impl CellText {
     /// Explains the marks of these cells, one entry for each: "✓ none found".
     pub fn legend<'a>(cells: impl IntoIterator<Item = &'a Self>) -> Vec<String> {
         let cells: Vec<&Self> = cells.into_iter().collect();
+        let is_used = |mark: &Mark| cells.iter().any(|cell| cell.mark == *mark || cell.work == Some(*mark));
         let mut legend = Vec::new();
-        for mark in Mark::ALL.into_iter().rev().filter(|mark| cells.iter().any(|cell| cell.mark == *mark)) {
+        for mark in Mark::ALL.into_iter().rev().filter(is_used) {
             let word = if mark.word().is_empty() { String::new() } else { format!("{}: ", mark.word()) };
             legend.push(format!("{} {word}{}", mark.sign(), mark.text()));
             if cells.iter().any(|cell| cell.mark == mark && cell.is_new_damage()) {

@@ -44,7 +44,7 @@ pub(crate) struct Row {
 pub(crate) struct Cell {
     /// The name of its column.
     pub(crate) column: String,
-    /// The name, the sign and the word of its [`Mark`](explore::Mark).
+    /// The name, the sign and the word of its [`Mark`](explore::Mark). The word of a mark for the work follows.
     pub(crate) mark: String,
     pub(crate) sign: String,
     pub(crate) word: String,
@@ -63,11 +63,12 @@ pub(crate) struct Cell {
 
 impl Cell {
     pub(crate) fn new(column: &str, text: &CellText, run: Option<&Document>) -> Self {
+        let words = [Some(text.word()), text.work.map(explore::Mark::word)];
         Self {
             column: column.to_owned(),
             mark: text.mark.name().to_owned(),
             sign: text.mark.sign().to_owned(),
-            word: text.word().to_owned(),
+            word: words.into_iter().flatten().filter(|word| !word.is_empty()).collect::<Vec<_>>().join(", "),
             result: in_page_words(&text.result),
             basis: in_page_words(&text.basis),
             can_search_longer: text.can_search_longer,

@@ -325,7 +325,7 @@ impl Sweep {
         let hit = Hit { fault, role, at: case.at, judged, violation, harm, has_repeat: has_repeat(&facts) };
         let fails = self.sought.is_in(&hit);
         self.work = self.work.plus(Work::of_run(judged.steps));
-        self.record.add(case.fault, &hit, &trial.steps_reached(), scenario);
+        self.record.add(case.fault, &hit, &trial.steps_reached(), &self.survey);
         let side = Side::of(&judged, &facts, fails);
         match (case.size, &mut self.ends) {
             (Some(size), Some((_, ends))) => ends.note(size, side),

@@ -8,6 +8,7 @@ use super::Survey;
 use super::job::actions;
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::covered::{Covered, Unreached};
+use crate::kit::mark::Mark;
 use crate::kit::new_fault::NewFault;
 use crate::kit::violation::{Harm, Violation};
 
@@ -62,6 +63,11 @@ impl Hit {
         (self.judged.assessment.availability, self.judged.ends_idle, self.judged.longest_idle)
     }
 
+    /// Returns the mark for the work. A wait that ends counts only if `has_goal`.
+    pub(crate) fn work(&self, has_goal: bool) -> Mark {
+        Mark::of_work(self.judged.assessment.availability, self.judged.ends_idle, has_goal)
+    }
+
     /// Of equally bad runs, one that leaves the result open shows most, and then one in which a store rejects a stale write.
     pub(crate) fn rank(&self, scenario: &Scenario) -> impl Ord + use<> {
         let is_settled = self.judged.assessment.unsettled.is_none();
@@ -81,6 +87,9 @@ pub(crate) struct Record {
     pub(crate) idlest: Option<Hit>,
     /// The same among the runs with the worst availability.
     pub(crate) least_available: Option<Hit>,
+    /// The first of the worst runs without damage in which the work stops for good, although the fault has at most its usual size.
+    /// A longer one can outlast the programs.
+    pub(crate) stopped: Option<Hit>,
     /// Number of rounds that all faults have had, with all their ends.
     pub(crate) rounds: usize,
     /// Number of runs that have neither settled nor done damage.
@@ -108,7 +117,8 @@ impl Record {
         Self { faults, reached, has_whole_job: survey.has_whole_job, ..Self::default() }
     }
 
-    pub(super) fn add(&mut self, fault: usize, hit: &Hit, reached: &[StepsReached], scenario: &Scenario) {
+    pub(super) fn add(&mut self, fault: usize, hit: &Hit, reached: &[StepsReached], survey: &Survey) {
+        let scenario = &survey.scenario;
         let tried = &mut self.faults[fault];
         tried.runs += 1;
         tried.sizes = widened(tried.sizes, hit.fault.size().map(|size| (size, size)));
@@ -123,6 +133,12 @@ impl Record {
         }
         if self.least_available.as_ref().is_none_or(|known| hit.unavailability() > known.unavailability()) {
             self.least_available = Some(hit.clone());
+        }
+        if !hit.judged.assessment.is_unsafe
+            && hit.fault.size() <= Some(survey.lengths.long)
+            && hit.work(false) > self.stopped.as_ref().map_or(Mark::NoneFound, |known| known.work(false))
+        {
+            self.stopped = Some(hit.clone());
         }
         if hit.only_repeats_write() {
             self.repeat.get_or_insert_with(|| hit.clone());

@@ -184,7 +184,7 @@ pub(super) fn this_run(runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> S
     if fix.repairs == 0 && !fix.removes {
         cell.result = CellResult::Reduced;
     }
-    Ok(cell)
+    Ok(cell.with_work_of_run())
 }
 
 /// The cells of one fix, or of the scenario as it is.

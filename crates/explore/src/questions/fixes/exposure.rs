@@ -42,13 +42,15 @@ impl Exposure {
         Some((*column, exposure))
     }
 
-    /// Returns the run of the worst other cell that a remedy could repair, and its column.
+    /// Returns the run of the worst other cell that a remedy could repair, and its column. The usual faults come first.
     pub(super) fn of_other_failure(row: &[(FixColumn, Shown)]) -> Option<(FixColumn, Self)> {
         let failing = row.iter().filter_map(|(column, shown)| {
             let failure = shown.mark.failure().filter(|failure| failure.occurs_in(&shown.judged))?;
-            Some((*column, Self::of(shown, failure)))
+            Some((*column, shown, failure))
         });
-        failing.min_by_key(|(_, exposure)| exposure.failure)
+        let (column, shown, failure) =
+            failing.min_by_key(|(_, shown, failure)| (shown.is_unusual, *failure))?;
+        Some((column, Self::of(shown, failure)))
     }
 
     fn of(shown: &Shown, failure: Failure) -> Self {

@@ -100,6 +100,8 @@ fn other_starts(runner: &mut Runner, document: &Document) -> Step<Option<Shown>>
                 without_fault: None,
                 has_added_rival: false,
                 is_never_done: false,
+                is_unusual: false,
+                work: None,
                 claims: Vec::new(),
                 covered: Covered::default(),
             });

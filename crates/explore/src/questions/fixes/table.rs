@@ -99,6 +99,8 @@ pub struct FixCell {
     pub changes: Option<Vec<ValueChange>>,
     /// The mark that the cell has unless its result gives a worse one.
     pub(super) least_mark: Mark,
+    /// The result for the work, with its own run, if the work stops and the mark is about the data.
+    pub work: Option<Box<Self>>,
     /// True if it has a mark other than "none found" only with the remedy.
     pub(crate) has_new_mark: bool,
     /// True if the job is not done even without a fault.
@@ -169,6 +171,7 @@ impl FixCell {
             deviation: Deviation::AsWritten,
             changes: None,
             least_mark: Mark::NoneFound,
+            work: None,
             has_new_mark: false,
             is_never_done: false,
             judged: None,
@@ -215,6 +218,20 @@ impl FixCell {
         Self { result, data, deviation, changes, least_mark, judged, ..Self::untried(failure) }
     }
 
+    /// Returns the cell with the result that its single run has for the work, as `fencepost run` judges it.
+    pub(super) fn with_work_of_run(self) -> Self {
+        let of_run = |run: Judged| Mark::of_work(run.assessment.availability, run.ends_idle, true);
+        let least_mark = self.judged.map_or(Mark::NoneFound, of_run);
+        let of_work = Self { result: CellResult::Holds, failed: None, least_mark, ..self.clone() };
+        match self.mark() {
+            mark if mark < least_mark => Self { least_mark, ..self },
+            mark if mark.can_hide_work() && least_mark != Mark::NoneFound => {
+                Self { work: Some(Box::new(of_work)), ..self }
+            }
+            _ => self,
+        }
+    }
+
     pub(super) fn of_shown(shown: Shown) -> Self {
         if shown.is_own_retry {
             let run = FailedRun::example(
@@ -230,6 +247,7 @@ impl FixCell {
         let mut cell = Self::of_run(Failure::Damage, shown.deviation, shown.changes, shown.judged);
         cell.is_never_done = shown.is_never_done;
         (cell.least_mark, cell.covered) = (shown.mark, Some(shown.covered));
+        cell.work = shown.work.map(|work| Box::new(Self::of_shown(*work)));
         if let Some(run) = &mut cell.failed {
             if pause.is_some() {
                 let scope = Scope::of(Varied::Added(AddedFault::Pause));
@@ -253,7 +271,7 @@ impl FixCell {
         remedy: &[ValueChange],
     ) -> Step<()> {
         if let Some(judged) = self.judged
-            && !matches!(self.mark(), Mark::NotDone | Mark::StuckLock)
+            && !self.mark().stops_work()
             && !judged.ends_idle
             && judged.end > SimTime::ZERO + subject.scenario.duration.0
         {
@@ -280,6 +298,7 @@ impl FixCell {
             let end = self.end_of_work.unwrap_or(settled);
             changes.extend(lasting_until(scenario, end, is_stuck));
         }
+        self.work = self.work.map(|work| Box::new(work.finished(remedy, scenario)));
         self
     }
 }
@@ -299,6 +318,18 @@ impl FixTable {
             }
             Some(_) | None => Some(cell),
         }
+    }
+
+    /// Returns the result for the work that stands beside the mark of a [shown cell](Self::shown_cell), if that is about the data.
+    pub fn shown_work<'a>(&self, row: &'a FixTableRow, column: usize) -> Option<&'a FixCell> {
+        if !self.shown_cell(row, column)?.mark().can_hide_work() {
+            return None;
+        }
+        let is_own = self.own_column == Some(self.columns[column]);
+        let is_shown = |nth: &usize| *nth == column || (is_own && self.columns[*nth] == FixColumn::OwnFault);
+        let cells = (0..self.columns.len()).filter(is_shown).filter_map(|nth| row.cells[nth].as_ref());
+        let of_work = cells.map(|cell| cell.work.as_deref().unwrap_or(cell));
+        of_work.filter(|cell| cell.mark().stops_work()).max_by_key(|cell| cell.mark())
     }
 
     /// Returns true for a column that is named below the table, because none was found in any of its cells. That makes room

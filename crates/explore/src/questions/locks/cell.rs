@@ -115,7 +115,8 @@ impl Cell {
         let Found { worst, idlest, .. } = &found;
         let idle = idlest.badness.idle;
         let tried = if idlest.fault.on.is_empty() { &[] } else { fault.added() };
-        let mut of_work = Mark::of_work(found.availability, idle.is_endless, row.has_takeover_goal(fault));
+        let is_endless = idle.is_endless || worst.badness.idle.is_endless;
+        let mut of_work = Mark::of_work(found.availability, is_endless, row.has_takeover_goal(fault));
         if !found.gets_work_done || row.token == Token::Missing {
             of_work = Mark::NotDone;
         }

@@ -65,6 +65,8 @@ pub(super) struct Column {
     pub(super) repeat: Option<Hit>,
     /// The run that costs the most availability.
     pub(super) least_available: Option<Hit>,
+    /// See [`Record::stopped`].
+    pub(super) stopped: Option<Hit>,
     pub(super) covered: Covered,
     has_found_none: bool,
 }
@@ -94,6 +96,7 @@ impl Column {
     pub(super) fn of(runner: &mut Runner, survey: &Survey, records: &[Arc<Record>]) -> Step<Self> {
         let records: Vec<&Record> = records.iter().map(|record| &**record).collect();
         let least_available = records.iter().filter_map(|record| record.least_available.as_ref());
+        let stopped = records.iter().rev().filter_map(|record| record.stopped.as_ref());
         let candidates = records.iter().rev().filter_map(|record| record.worst.as_ref());
         let mut worst = candidates.max_by_key(|hit| hit.rank(&survey.scenario)).cloned();
         if let Some(worst) = &mut worst {
@@ -103,6 +106,7 @@ impl Column {
             worst,
             repeat: records.iter().find_map(|record| record.repeat.clone()),
             least_available: least_available.max_by_key(|hit| hit.unavailability()).cloned(),
+            stopped: stopped.max_by_key(|hit| hit.work(false)).cloned(),
             covered: Record::covered_by(&records, &survey.scenario),
             has_found_none: records.iter().all(|record| record.has_found_none()),
         })

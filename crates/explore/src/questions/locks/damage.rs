@@ -53,6 +53,10 @@ pub(crate) struct Shown {
     pub(crate) has_added_rival: bool,
     /// True if the job is not done even without a fault.
     pub(crate) is_never_done: bool,
+    /// True if the work stops with another fault than the usual one of the column.
+    pub(crate) is_unusual: bool,
+    /// The run in which the work stops, if `mark` is about the data.
+    pub(crate) work: Option<Box<Self>>,
     /// Claims that no run has damage.
     pub(crate) claims: Vec<Claim>,
     pub(crate) covered: Covered,
@@ -107,22 +111,31 @@ impl OwnLock {
         let Some(mut shown) = self.of_column(&column) else { return Ok(None) };
         let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
         shown.claims = claims.into_iter().map(|claim| claim.about(&self.rival)).collect();
-        // The longest faults of the column can stop the work by their length alone. The mark is about the usual ones.
-        let mark_of = |hit: &Hit| {
-            let Judged { assessment, ends_idle, .. } = hit.judged;
-            Mark::of_work(assessment.availability, ends_idle, row.has_takeover_goal(fault))
-        };
-        let stops_work = |hit: &&Hit| mark_of(hit) != Mark::NoneFound;
-        if shown.mark == Mark::NoneFound && column.least_available.iter().any(|hit| stops_work(&hit)) {
-            let idle = idle_times(runner, row, survey, fault)?;
-            if let Some(hit) = idle.least_available.iter().find(stops_work)
-                && !hit.judged.assessment.is_unsafe
-            {
-                let stopped = self.shown(hit, shown.covered);
-                shown = Shown { mark: mark_of(hit), data: shown.data, claims: shown.claims, ..stopped };
-            }
+        if matches!(shown.mark, Mark::Damage | Mark::NotDone) {
+            return Ok(Some(shown));
         }
-        Ok(Some(shown))
+        Ok(Some(match self.stopped_work(runner, fault, &column)? {
+            Some(work) if work.mark > shown.mark => Shown { data: shown.data, claims: shown.claims, ..work },
+            work => Shown { work: work.map(Box::new), ..shown },
+        }))
+    }
+
+    /// Returns the worst run in which a fault of a column stops the work. Of equal ones, that with the usual fault is preferred.
+    fn stopped_work(&self, runner: &mut Runner, fault: LockFault, column: &Column) -> Step<Option<Shown>> {
+        let has_goal = self.row.has_takeover_goal(fault);
+        let stops_work = |hit: &Hit| hit.work(has_goal) != Mark::NoneFound;
+        let mut usual = None;
+        // The longest faults of the column can stop the work by their length alone.
+        if column.least_available.iter().any(stops_work) {
+            usual = idle_times(runner, &self.row, &self.survey, fault)?.least_available.clone();
+        }
+        let usual = usual.filter(|hit| stops_work(hit) && !hit.judged.assessment.is_unsafe);
+        let worst = column.stopped.iter().chain(&usual).max_by_key(|hit| hit.work(has_goal));
+        Ok(worst.map(|hit| Shown {
+            mark: hit.work(has_goal),
+            is_unusual: usual.as_ref().is_none_or(|usual| usual.work(has_goal) < hit.work(has_goal)),
+            ..self.shown(hit, column.covered.clone())
+        }))
     }
 
     /// Searches the drifts of all clocks until a run has damage.
@@ -208,6 +221,8 @@ impl OwnLock {
             without_fault: survey.judged.assessment.is_unsafe.then(without_faults),
             has_added_rival: self.has_added_rival(),
             is_never_done: !survey.gets_work_done,
+            is_unusual: false,
+            work: None,
             claims: Vec::new(),
             covered,
         }

@@ -104,6 +104,13 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
             None => is_other_fault = true,
         }
     }
+    let has_goal = row.has_takeover_goal(fault);
+    if let Some(stopped) = &column.stopped
+        && badness(stopped) >= badness(&worst)
+        && stopped.work(has_goal) > least_available.work(has_goal)
+    {
+        (worst, is_other_fault) = (stopped.clone(), true);
+    }
     let mut repeat = column.repeat.clone();
     if let Some(document) = row.with_retries.as_ref().filter(|_| fault == LockFault::Pause)
         && let Some(retrying) = runner
