@@ -180,7 +180,7 @@ pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
         bail!("--for: a job that hangs does not go on; drop --for, or use --fault pause");
     }
     system.incident_length = args.length.map(Into::into);
-    let document = system.document()?;
+    let document = explore::with_placed_fault(system.document()?);
     let scenario = document.scenario()?;
     let is_same = |text: &str| text == document.text();
     let protected = Protected::unless(args.force, Vec::new()).except(&is_same);

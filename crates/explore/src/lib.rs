@@ -64,6 +64,7 @@ pub use questions::longest_safe::OtherPoint;
 pub use questions::longest_safe::{LongestSafe, LongestSafeSearch};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
+pub use questions::placed_fault::with_placed_fault;
 pub use questions::playground::{
     AttackRows, Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
     UnneededCardSearch,

@@ -83,6 +83,7 @@ impl Form {
         }
         system
             .document()
+            .map(explore::with_placed_fault)
             .and_then(ValidDocument::new)
             .map(Shared::new)
             .map_err(|problems| problems.to_string())

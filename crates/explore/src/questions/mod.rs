@@ -10,6 +10,7 @@ pub(crate) mod longer_run;
 pub(crate) mod longest_safe;
 pub(crate) mod odds;
 pub(crate) mod other_faults;
+pub(crate) mod placed_fault;
 pub(crate) mod playground;
 pub(crate) mod promise;
 pub(crate) mod safety;

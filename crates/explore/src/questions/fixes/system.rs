@@ -58,7 +58,7 @@ pub(crate) fn search(
 }
 
 /// Returns the query for a fault of the document with its own size, at all starts.
-pub(super) fn at_other_starts(survey: &Survey, sought: Sought, budget: Budget) -> Query {
+pub(crate) fn at_other_starts(survey: &Survey, sought: Sought, budget: Budget) -> Query {
     let as_written = survey.entries.iter().take(1).map(|entry| entry.clone().with_own_length()).collect();
     Query { sizes: Sizes::Longest, ..Query::new(as_written, sought, budget) }
 }
