@@ -598,6 +598,8 @@ export interface FixCell {
   set: Record<string, string> | null;
   /** The part of the page's address that opens that run. */
   link: string | null;
+  /** The run in which the work stops, if `mark` is `granted-twice` or `unknown`. */
+  work?: { mark: Mark; text: string; set: Record<string, string> | null; link: string | null } | null;
   /** What the result rests on; null if the cell is a single run. */
   coverage?: FaultCoverage | null;
 }

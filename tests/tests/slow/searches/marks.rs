@@ -17,7 +17,7 @@ fn finished(mut search: FixSearch) -> (Fixes, FixTable) {
     (search.result(), search.whole_table())
 }
 
-fn as_on_the_page(document: &Document) -> (Fixes, FixTable) {
+pub(super) fn as_on_the_page(document: &Document) -> (Fixes, FixTable) {
     finished(FixSearch::of(document).unwrap().for_every_cell())
 }
 
@@ -31,11 +31,11 @@ fn first_row(table: &FixTable, column: FixColumn) -> Option<&FixCell> {
     table.shown_cell(table.rows.first()?, table.columns.iter().position(|one| *one == column)?)
 }
 
-fn mark_under(table: &FixTable, fault: LockFault) -> Mark {
+pub(super) fn mark_under(table: &FixTable, fault: LockFault) -> Mark {
     first_row(table, FixColumn::Fault(fault)).unwrap().mark()
 }
 
-fn settled(document: &Document) -> Judged {
+pub(super) fn settled(document: &Document) -> Judged {
     Trial::new(&document.scenario().unwrap()).settle()
 }
 

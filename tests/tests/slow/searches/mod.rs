@@ -11,3 +11,4 @@ mod pause_lengths;
 mod proven;
 mod repair_cards;
 mod sweep;
+mod work;
