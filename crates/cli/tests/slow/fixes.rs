@@ -56,11 +56,13 @@ fn json_has_the_remedies_of_the_text_for_the_holders_own_retry() {
             (report["fixes"].as_array().expect("a list"), &report["table"]["as_it_is"]["cells"]);
         assert_eq!((&report["nothing_to_fix"], fixes.is_empty()), (&false.into(), false), "{set}");
         assert!(fixes.iter().all(|fix| text.contains(fix["name"].as_str().expect("a name"))), "{text}");
+        // B stops if a delay costs it its lease.
         assert_eq!(
             [&cells["own-retry"]["mark"], &cells["delayed-write"]["mark"]],
-            ["damage", "none-found"],
+            ["damage", "not-done"],
             "{set}"
         );
+        assert_eq!(cells["delayed-write"]["data"], "intact");
         assert_eq!(cells["own-retry"]["data"], "damaged");
     }
 }
@@ -86,9 +88,15 @@ fn only_a_scenario_without_a_failure_needs_no_fix() {
         (&false.into(), &"no-progress".into())
     );
     let file = "crates/cli/tests/files/own-late-write.toml";
-    let sound =
-        json(&good(&["fix", file, "--set", "store.db.kind=versioned-row", "--set", "fault=[]", "--json"]));
-    assert_eq!(sound["nothing_to_fix"], true);
+    let versioned = ["fix", file, "--set", "store.db.kind=versioned-row", "--set", "fault=[]", "--json"];
+    assert_eq!(json(&good(&versioned))["failures"][0]["failure"], "no-progress");
+    // Workers that count their items and start again finish the job after any fault.
+    let program = "worker.A.program=[{ acquire = 'job' }, { claim = 'db' }, \
+                   { items = 2, steps = [{ work = '2s' }, { write = 'db', effects = 0 }] }, { release = 'job' }]";
+    let sound = [program, "worker.A.on_lock_loss=restart", "worker.A.on_rejected_write=restart"];
+    let sound: Vec<&str> =
+        versioned.into_iter().chain(sound.into_iter().flat_map(|set| ["--set", set])).collect();
+    assert_eq!(json(&good(&sound))["nothing_to_fix"], true);
     // A restart of its only server sets the tokens back.
     assert_eq!(short("lab")["nothing_to_fix"], false);
     let lost = json(&good(&["fix", "lab", "--json"]));

@@ -132,11 +132,14 @@ impl FixTable {
         if row.cells.iter().flatten().any(is_newly_stuck) || fixes.new_failure(fix) == Some(Failure::Stuck) {
             label += " (new: the lock can get stuck)";
         }
-        let is_undone = |cell: &Option<FixCell>| {
-            cell.as_ref().is_some_and(|cell| cell.mark() == Mark::NotDone && !cell.is_never_done)
+        let is_undone = |cell: &FixCell| cell.mark() == Mark::NotDone && !cell.is_never_done;
+        // The search of a cell ends at its damage, before it has tried the unusual faults.
+        let is_worse = |cell: &FixCell, as_it_is: &FixCell| {
+            is_undone(cell) && !is_undone(as_it_is) && (!cell.is_unusual || as_it_is.mark() != Mark::Damage)
         };
-        let mut with_as_it_is = row.cells.iter().zip(self.rows.iter().flat_map(|first| &first.cells));
-        if with_as_it_is.any(|(cell, as_it_is)| is_undone(cell) && !is_undone(as_it_is)) {
+        let with_as_it_is = row.cells.iter().zip(self.rows.iter().flat_map(|first| &first.cells));
+        let mut finished = with_as_it_is.filter_map(|(cell, as_it_is)| cell.as_ref().zip(as_it_is.as_ref()));
+        if finished.any(|(cell, as_it_is)| is_worse(cell, as_it_is)) {
             label += " (but the job can stay undone)";
         }
         label

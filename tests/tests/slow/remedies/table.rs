@@ -200,7 +200,7 @@ fn a_longer_run_shows_a_stuck_lock_only_if_its_cell_has_one() {
     let answer = Answer::of(&document);
     let marks: Vec<_> = answer.table.rows.iter().map(|row| answer.marks(row)).collect();
     assert_eq!(answer.shown(), ["this-run", "crash", "own-retry"]);
-    assert_eq!(marks, ["!!✗", "✓!✗"]);
+    assert_eq!(marks, ["!!✗", "✓✓✗"]);
     for row in &answer.table.rows {
         for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
             assert_eq!(

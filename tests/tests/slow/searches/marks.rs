@@ -110,10 +110,16 @@ mod laws {
 
 #[test]
 fn a_safe_system_has_a_row_whose_ticks_say_what_they_cover() {
-    let document = job(&[]);
+    // A holder that never sends a write again waits for ever for one that is lost.
+    assert_eq!(banner(&job(&[])).cell(), Some((FixColumn::Fault(LockFault::Partition), Mark::StuckLock)));
+    let document = job(&[
+        ("worker.A.store_timeout", "1s"),
+        ("worker.A.on_rejected_write", "restart"),
+        ("store.data.kind", "versioned-row"),
+    ]);
     let (fixes, table) = as_on_the_page(&document);
     assert!(fixes.needs_no_fix() && banner(&document).cell().is_none());
-    assert_eq!((table.rows.len(), table.shown_columns().len()), (1, LockFault::COLUMNS.len()));
+    assert_eq!((table.rows.len(), table.shown_columns().len()), (1, LockFault::COLUMNS.len() + 1));
     for column in 0..table.columns.len() {
         let text = table.cell_text(&table.rows[0], column, &fixes).unwrap();
         assert_eq!((text.mark, text.basis.is_empty()), (Mark::NoneFound, false));

@@ -105,6 +105,8 @@ pub struct FixCell {
     pub(crate) has_new_mark: bool,
     /// True if the job is not done even without a fault.
     pub(crate) is_never_done: bool,
+    /// See [`Shown::is_unusual`].
+    pub(crate) is_unusual: bool,
     pub(super) judged: Option<Judged>,
     /// The end of the holder's work, if the run is shown only up to there.
     pub(super) end_of_work: Option<Span>,
@@ -128,10 +130,14 @@ impl FixCell {
         of_result.max(self.least_mark)
     }
 
-    /// Returns the cell's run if its fault does no damage, but leaves the job undone.
+    /// Returns the cell's run if the column's usual fault does no damage, but leaves the job undone.
     pub(super) fn undone(&self) -> Option<FailedRun> {
         let (judged, failure) = (self.judged?, Failure::NoProgress);
-        if self.mark() != Mark::NotDone || self.is_never_done || !failure.occurs_in(&judged) {
+        if self.mark() != Mark::NotDone
+            || self.is_never_done
+            || self.is_unusual
+            || !failure.occurs_in(&judged)
+        {
             return None;
         }
         Some(FailedRun::example(
@@ -174,6 +180,7 @@ impl FixCell {
             work: None,
             has_new_mark: false,
             is_never_done: false,
+            is_unusual: false,
             judged: None,
             end_of_work: None,
             failed: None,
@@ -245,7 +252,7 @@ impl FixCell {
         }
         let pause = shown.pause_of_worker();
         let mut cell = Self::of_run(Failure::Damage, shown.deviation, shown.changes, shown.judged);
-        cell.is_never_done = shown.is_never_done;
+        (cell.is_never_done, cell.is_unusual) = (shown.is_never_done, shown.is_unusual);
         (cell.least_mark, cell.covered) = (shown.mark, Some(shown.covered));
         cell.work = shown.work.map(|work| Box::new(Self::of_shown(*work)));
         if let Some(run) = &mut cell.failed {
