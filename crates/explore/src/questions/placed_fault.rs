@@ -36,5 +36,7 @@ fn moved(document: &Document) -> Option<Document> {
     let mut sweep = Sweep::new(&survey, at_other_starts(&survey, Sought::Failure(Failure::Lost), BUDGET));
     while sweep.next().is_some() {}
     let start = change(&Path::fault(fault.id(), FaultKey::AT), sweep.record.found?.at);
-    changed(document, &[survey.lengthening.clone(), vec![start]].concat())
+    let placed = changed(document, &[survey.lengthening.clone(), vec![start]].concat())?;
+    // A new document is printed and stored by its text.
+    Document::parse(&placed.to_toml()).ok()
 }

@@ -180,7 +180,7 @@ fn a_new_outage_meets_a_renewal_if_that_matters() {
         system.document().unwrap()
     };
     for lease in ["45s", "100s"] {
-        let placed = explore::with_placed_fault(consumer(lease, true));
+        let placed = Document::parse(explore::with_placed_fault(consumer(lease, true)).text()).unwrap();
         assert_eq!(simulate(&placed.scenario().unwrap()).assessment.data, Data::Damaged, "{lease}");
     }
     let harmless = consumer("10m", false);
