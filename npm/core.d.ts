@@ -599,9 +599,18 @@ export interface FixCell {
   /** The part of the page's address that opens that run. */
   link: string | null;
   /** The run in which the work stops, if `mark` is `granted-twice` or `unknown`. */
-  work?: { mark: Mark; text: string; set: Record<string, string> | null; link: string | null } | null;
+  work?: StoppedWork | null;
   /** What the result rests on; null if the cell is a single run. */
   coverage?: FaultCoverage | null;
+}
+
+/** The second result of a cell, with its own run. */
+export interface StoppedWork {
+  /** `stuck-lock` or `not-done`. */
+  mark: Mark;
+  text: string;
+  set: Record<string, string> | null;
+  link: string | null;
 }
 
 /** The single faults that were tried for an answer. */

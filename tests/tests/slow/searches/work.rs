@@ -167,22 +167,28 @@ fn a_late_copy_of_a_claim_leaves_no_job_unfinished() {
 
 #[test]
 fn a_new_outage_meets_a_renewal_if_that_matters() {
-    let consumer = |lease: &str, stops_renewing_after_error| {
+    let consumer = |lease: &str| {
         let system = System {
             lock: LockChoice::named("message-queue").unwrap(),
             lease: lease.to_owned(),
             job: Some(Span::from_secs(240)),
             incident: Incident::Outage,
             incident_length: Some(Span::from_secs(3)),
-            stops_renewing_after_error,
+            stops_renewing_after_error: true,
             ..System::new(Workload::QueueConsumer)
         };
         system.document().unwrap()
     };
     for lease in ["45s", "100s"] {
-        let placed = Document::parse(explore::with_placed_fault(consumer(lease, true)).text()).unwrap();
+        let placed = Document::parse(explore::with_placed_fault(consumer(lease)).text()).unwrap();
         assert_eq!(simulate(&placed.scenario().unwrap()).assessment.data, Data::Damaged, "{lease}");
     }
-    let harmless = consumer("10m", false);
+    let short_pause = System {
+        lock: LockChoice::named("etcd").unwrap(),
+        incident: Incident::Pause,
+        incident_length: Some(Span::from_secs(1)),
+        ..System::new(Workload::Job)
+    };
+    let harmless = short_pause.document().unwrap();
     assert_eq!(explore::with_placed_fault(harmless.clone()).text(), harmless.text());
 }
