@@ -93,6 +93,8 @@ test("every scenario has its golden trace, and all JSON matches its type", async
   checkType(types, seen, await odds(document, vary), "Odds", "odds");
   checkType(types, seen, await odds(document, { ...vary, "fault.a-pause.for": "1s..2s" }), "Odds", "odds");
   checkType(types, seen, await fix(document, vary, { variant: "unfenced" }), "Fixes", "fix");
+  // Some of its cells have a second result.
+  checkType(types, seen, await fix(stories.find(({ name }) => name === "redis-failover").document), "Fixes", "fix");
   checkType(types, seen, await search(document, { variant: "unfenced" }), "SearchResult", "search");
   checkType(types, seen, await lint(document), "Finding[]", "lint");
   const imported = await importLogs("I0302 14:03:22.5 1 leaderelection.go:297] failed to renew lease shop/operator: context deadline exceeded");
