@@ -229,10 +229,10 @@ impl FixCell {
     pub(super) fn with_work_of_run(self) -> Self {
         let of_run = |run: Judged| Mark::of_work(run.assessment.availability, run.ends_idle, true);
         let least_mark = self.judged.map_or(Mark::NoneFound, of_run);
-        let of_work = Self { result: CellResult::Holds, failed: None, least_mark, ..self.clone() };
         match self.mark() {
             mark if mark < least_mark => Self { least_mark, ..self },
-            mark if mark.can_hide_work() && least_mark != Mark::NoneFound => {
+            mark if mark.can_hide_work() && least_mark.stops_work() => {
+                let of_work = Self { result: CellResult::Holds, failed: None, least_mark, ..self.clone() };
                 Self { work: Some(Box::new(of_work)), ..self }
             }
             _ => self,

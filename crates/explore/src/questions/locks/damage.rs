@@ -123,7 +123,7 @@ impl OwnLock {
     /// Returns the worst run in which a fault of a column stops the work. Of equal ones, that with the usual fault is preferred.
     fn stopped_work(&self, runner: &mut Runner, fault: LockFault, column: &Column) -> Step<Option<Shown>> {
         let has_goal = self.row.has_takeover_goal(fault);
-        let stops_work = |hit: &Hit| hit.work(has_goal) != Mark::NoneFound;
+        let stops_work = |hit: &Hit| hit.work(has_goal).stops_work();
         let mut usual = None;
         // The longest faults of the column can stop the work by their length alone.
         if column.least_available.iter().any(stops_work) {

@@ -106,7 +106,8 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     }
     let has_goal = row.has_takeover_goal(fault);
     // The table gives the workers of a preset no retries, so any lost write would stop them, whatever the lock.
-    if let Some(stopped) = column.stopped.as_ref().filter(|_| row.is_own())
+    if row.is_own()
+        && let Some(stopped) = &column.stopped
         && badness(stopped) >= badness(&worst)
         && stopped.work(has_goal) > least_available.work(has_goal)
     {
