@@ -4,8 +4,6 @@ use document::model::{Effects, LockUse, RowChange, Step};
 use kernel::Span;
 use serde_json::{Value, json};
 
-use crate::kit::sweep::widened;
-
 /// The faults that were tried for an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Covered {
@@ -179,5 +177,15 @@ impl Covered {
             is_complete: saved["is_complete"].as_bool()?,
             lacks_end_of_job: saved["lacks_end_of_job"].as_bool()?,
         })
+    }
+}
+
+/// Returns the least range that contains both.
+pub(crate) fn widened(one: Option<(Span, Span)>, other: Option<(Span, Span)>) -> Option<(Span, Span)> {
+    match (one, other) {
+        (Some((least, most)), Some((other_least, other_most))) => {
+            Some((least.min(other_least), most.max(other_most)))
+        }
+        _ => one.or(other),
     }
 }

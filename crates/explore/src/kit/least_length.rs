@@ -13,10 +13,10 @@ use kernel::Span;
 use scenario::{Trial, Unsettled};
 
 use super::catalogue::OwnFault;
-use super::runner::{Runner, Sought, Step, Work};
+use super::lab::{IsSought, Lab, Shared};
+use super::search::Work;
 use super::sweep::lengths_between_moments;
-use super::timed_fault::{TimedFault, span, steps};
-use super::trial::with_step;
+use super::timed_fault::{TimedFault, span, steps, with_step};
 use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::vary::Vary;
 
@@ -52,81 +52,89 @@ impl Lengths {
 }
 
 /// Returns [`LengthSearch::first`] for a fault of the document. A sample of starts would miss the pause that holds back a write.
-pub(crate) fn first_starts(runner: &mut Runner, fault: &TimedFault) -> Step<Vec<Span>> {
+pub(crate) async fn first_starts(lab: &Lab, fault: &TimedFault) -> Vec<Span> {
     if !fault.is_before_send() {
-        return Ok(Vec::new());
+        return Vec::new();
     }
-    let starts = runner.ask(&|| {
-        let own = OwnFault::of(&fault.document, &fault.id)?;
-        let mut starts = own.before_writes();
-        starts.drain(..starts.len().saturating_sub(FIRST_WRITES));
-        Some((starts, Work::of_run(own.steps())))
-    })?;
-    Ok(starts.unwrap_or_default())
+    let starts = lab
+        .ask(|| {
+            let own = OwnFault::of(&fault.document, &fault.id)?;
+            let mut starts = own.before_writes();
+            starts.drain(..starts.len().saturating_sub(FIRST_WRITES));
+            Some((starts, Work::of_run(own.steps())))
+        })
+        .await;
+    starts.unwrap_or_default()
 }
 
 #[derive(Clone, Copy)]
 pub(crate) struct LengthSearch<'a> {
     pub(crate) fault: &'a TimedFault,
-    pub(crate) fails: Sought,
+    pub(crate) fails: IsSought,
     /// Starts to try before the others.
     pub(crate) first: &'a [Span],
 }
 
 impl LengthSearch<'_> {
     /// Searches below the failing fault that `found` has, or else up to `longest`.
-    pub(crate) fn run(&self, runner: &mut Runner, mut longest: u64, found: &mut Lengths) -> Step<()> {
-        let (mut next, mut failures) = (found.failing, 0);
+    pub(crate) async fn run(&self, lab: &Lab, mut longest: u64, found: &Shared<Lengths>) {
+        let (mut next, mut failures) = (found.get().failing, 0);
         loop {
             while let Some((start, length)) = next {
                 failures += 1;
-                *found = Lengths { failing: next, ..Lengths::default() };
-                let length = runner.shortest(
-                    &|| skip_invalid(self.fault.with_start(start)),
-                    &self.fault.span(),
-                    length,
-                    self.fails,
-                )?;
-                found.failing = Some((start, length));
+                found.set(Lengths { failing: next, ..Lengths::default() });
+                let length = lab
+                    .shortest(
+                        skip_invalid(self.fault.with_start(start)).as_ref(),
+                        &self.fault.span(),
+                        length,
+                        self.fails,
+                    )
+                    .await;
+                found.lock().failing = Some((start, length));
                 // Many starts can fail, each with a slightly shorter fault.
                 let doublings = u32::saturating_sub(failures, SMALL_DECREASES);
                 longest = length - (1 << doublings.min(32)).min(length.div_ceil(2));
-                next =
-                    if failures <= SMALL_DECREASES { self.neighbor(runner, (start, longest))? } else { None };
+                next = if failures <= SMALL_DECREASES {
+                    self.neighbor(lab, (start, longest)).await
+                } else {
+                    None
+                };
             }
-            next = self.examine(runner, longest, found)?;
+            next = self.examine(lab, longest, found).await;
             if next.is_none() {
                 break;
             }
         }
         // A larger decrease can have passed a limit that is just below the known one.
-        if let Some((start, length)) = found.failing.filter(|(_, length)| *length > longest + 1) {
-            found.failing = self.neighbor(runner, (start, length - 1))?.or(found.failing);
+        if let Some((start, length)) = found.get().failing.filter(|(_, length)| *length > longest + 1) {
+            let shorter = self.neighbor(lab, (start, length - 1)).await;
+            found.lock().failing = shorter.or(Some((start, length)));
         }
-        Ok(())
     }
 
     /// Tries the next start and the previous one, because the shortest failing length often changes with the start. Of
     /// all starts with the same decisions, returns the farthest.
-    fn neighbor(&self, runner: &mut Runner, (start, length): Placed) -> Step<Option<Placed>> {
+    async fn neighbor(&self, lab: &Lab, (start, length): Placed) -> Option<Placed> {
         let (fault, later) = (self.fault, steps(start) + 1);
         let earlier = steps(start.saturating_sub(Span::from_micros(1)));
         for (next, limits) in [(later, (later, fault.duration)), (earlier, (0, earlier))] {
             if length > 0
                 && span(next) != start
                 && next <= fault.duration
-                && let Some(runs) =
-                    runner.sample(&|| skip_invalid(fault.with_length(length)), &fault.at(), next, limits)?
+                && let Some(runs) = lab
+                    .sample(skip_invalid(fault.with_length(length)).as_ref(), &fault.at(), next, limits)
+                    .await
                 && (self.fails)(&runs)
             {
-                return Ok(Some((if next == later { runs.to() } else { runs.from() }, length)));
+                return Some((if next == later { runs.to() } else { runs.from() }, length));
             }
         }
-        Ok(None)
+        None
     }
 
     /// Examines all starts with one length, until one fails.
-    pub(crate) fn starts(&self, runner: &mut Runner, length: u64, most: Work) -> Step<Option<Arc<Strip>>> {
+    pub(crate) async fn starts(&self, lab: &Lab, length: u64, most: Work) -> Option<Arc<Strip>> {
         let search = || {
             let search = StripSearch::of_own_path(
                 &skip_invalid(self.fault.with_length(length))?,
@@ -134,7 +142,7 @@ impl LengthSearch<'_> {
             )?;
             Some(search.beginning_with(self.first.to_vec()))
         };
-        runner.within(most, |runner| runner.strip(&search, self.fails))
+        lab.strip(search(), most, self.fails).await
     }
 
     /// Returns the last value of the first failing range.
@@ -144,30 +152,32 @@ impl LengthSearch<'_> {
 
     /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover, so the
     /// first faults end between the moments of the longest one.
-    fn failing_length(&self, runner: &mut Runner, start: Span, longest: u64) -> Step<Option<Placed>> {
+    async fn failing_length(&self, lab: &Lab, start: Span, longest: u64) -> Option<Placed> {
         let document = || skip_invalid(self.fault.with_start(start));
-        let first = runner.ask(&|| {
-            let scenario =
-                skip_invalid(with_step(&document()?, &self.fault.span(), longest))?.scenario().ok()?;
-            let (lengths, work) = lengths_between_moments(Trial::new(&scenario), start, span(longest));
-            Some((
-                lengths.into_iter().rev().map(|length| span(steps(length).max(1))).collect::<Vec<_>>(),
-                work,
-            ))
-        })?;
+        let first = lab
+            .ask(|| {
+                let scenario =
+                    skip_invalid(with_step(&document()?, &self.fault.span(), longest))?.scenario().ok()?;
+                let (lengths, work) = lengths_between_moments(Trial::new(&scenario), start, span(longest));
+                Some((
+                    lengths.into_iter().rev().map(|length| span(steps(length).max(1))).collect::<Vec<_>>(),
+                    work,
+                ))
+            })
+            .await;
         let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
         let search = || {
             let search = StripSearch::of_own_path(&document()?, &lengths)?;
             Some(search.beginning_with(first.clone()?).seeking_rejections())
         };
-        let strip = runner.within(SAMPLE, |runner| runner.strip(&search, self.fails))?;
-        Ok(strip.and_then(|strip| Some((start, steps(self.failing(&strip)?)))))
+        let strip = lab.strip(search(), SAMPLE, self.fails).await;
+        strip.and_then(|strip| Some((start, steps(self.failing(&strip)?))))
     }
 
     /// Examines lengths up to `longest`. Returns the first failing fault.
-    fn examine(&self, runner: &mut Runner, longest: u64, found: &mut Lengths) -> Step<Option<Placed>> {
+    async fn examine(&self, lab: &Lab, longest: u64, found: &Shared<Lengths>) -> Option<Placed> {
         let (own, all) = (self.fault.length.min(longest), Work::runs(u64::MAX));
-        let mut plan = match found.failing {
+        let mut plan = match found.get().failing {
             // A search that ends early must not call the document's own fault safe without a look at it.
             None => vec![(own, all), (longest, all)],
             Some(_) => vec![(longest, all), (own, all)],
@@ -175,33 +185,33 @@ impl LengthSearch<'_> {
         let parts = (1..=SHORTER_LENGTHS).rev();
         plan.extend(parts.map(|part| (longest * part / (SHORTER_LENGTHS + 1), SAMPLE)));
         for (length, most) in plan {
-            if length == 0 || found.passing.iter().any(|(known, _)| *known == length) {
+            if length == 0 || found.lock().passing.iter().any(|(known, _)| *known == length) {
                 continue;
             }
-            let Some(strip) = self.starts(runner, length, most)? else { break };
+            let Some(strip) = self.starts(lab, length, most).await else { break };
             if let Some(start) = self.failing(&strip) {
-                return Ok(Some((start, length)));
+                return Some((start, length));
             }
-            found.unsettled = strip.unsettled();
-            if found.unsettled.is_some() {
+            found.lock().unsettled = strip.unsettled();
+            if strip.unsettled().is_some() {
                 // A length that is unknown makes a claim about longer ones false.
-                found.passing.retain(|(known, _)| *known < length);
+                found.lock().passing.retain(|(known, _)| *known < length);
                 break;
             }
             // A length that passes stands for all shorter ones, so the sweeps of those come first.
-            let is_longest_so_far = found.longest().is_none_or(|(known, _)| known < length);
+            let is_longest_so_far = found.lock().longest().is_none_or(|(known, _)| known < length);
             if is_longest_so_far {
                 for start in strip.with_stale_writes(SWEEPS).into_iter().rev() {
-                    if let Some(failing) = self.failing_length(runner, start, length)? {
-                        return Ok(Some(failing));
+                    if let Some(failing) = self.failing_length(lab, start, length).await {
+                        return Some(failing);
                     }
                 }
             }
-            if runner.is_spent() {
+            if lab.is_spent() {
                 break;
             }
-            found.passing.push((length, strip.proven()));
+            found.lock().passing.push((length, strip.proven()));
         }
-        Ok(None)
+        None
     }
 }

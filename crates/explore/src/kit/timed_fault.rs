@@ -5,7 +5,7 @@ use document::{Document, EditError, FaultKey, Owner, Path, Problems, Value};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Judged, Trial};
 
-use crate::kit::trial::{with_step, with_time};
+use crate::kit::trial::with_time;
 use crate::kit::vary::Vary;
 
 /// A fault with a start and a length, and the document in which it is enabled.
@@ -106,4 +106,9 @@ pub(crate) fn steps(span: Span) -> u64 {
 /// Returns false for a time between two steps.
 pub(crate) fn is_whole(time: Span) -> bool {
     time.as_micros().is_multiple_of(STEP_MICROS)
+}
+
+/// Returns a document with a duration set to a number of steps.
+pub(crate) fn with_step(document: &Document, path: &Path, step: u64) -> Result<Document, EditError> {
+    with_time(document, path, span(step))
 }

@@ -5,8 +5,6 @@ use scenario::facts::Facts;
 use scenario::{Data, Judged, Trial};
 
 use super::outcome::{Failure, violates_safety};
-use super::runner::{Runner, Step, Work};
-use super::sweep::Hit;
 
 /// Way in which a run violates safety. A search reports the greatest one that it finds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -71,19 +69,6 @@ impl Harm {
 }
 
 impl Sought {
-    /// Returns true if a run is a sought one. A repeated write is that only for [`Sought::OwnRetry`].
-    pub(crate) fn is_in(self, hit: &Hit) -> bool {
-        match self {
-            Self::AnyViolation | Self::Damage | Self::Duplicates | Self::Failure(Failure::Damage) => {
-                hit.violation == Some(Violation::Unsafe)
-            }
-            Self::WorstHarm => matches!(hit.harm, Harm::Unjudged | Harm::Effects),
-            Self::OwnRetry => hit.only_repeats_write(),
-            Self::Failure(failure) => hit.harm >= Harm::Unjudged || failure.occurs_in(&hit.judged),
-            Self::LongestIdle => false,
-        }
-    }
-
     pub(crate) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
         match self {
             Self::AnyViolation | Self::WorstHarm | Self::OwnRetry | Self::LongestIdle => Violation::of(run),
@@ -99,19 +84,6 @@ impl Sought {
     pub(crate) fn settle(self, scenario: &Scenario) -> (Judged, Option<Violation>) {
         let (run, facts) = Trial::new(scenario).settle_with_facts();
         (run, self.violation(&run, &facts))
-    }
-
-    /// Returns the violation of a scenario; `None` also without budget.
-    pub(crate) fn ask(
-        self,
-        runner: &mut Runner,
-        scenario: &dyn Fn() -> Option<Scenario>,
-    ) -> Step<Option<Violation>> {
-        let answer = runner.ask(&|| {
-            let (run, violation) = self.settle(&scenario()?);
-            Some((violation, Work::of_run(run.steps)))
-        })?;
-        Ok(answer.flatten())
     }
 }
 

@@ -10,8 +10,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-use std::sync::Arc;
-
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
 use document::{Document, FaultKey, Owner, Path, Problems, ScenarioKey, ValueChange};
@@ -21,13 +19,13 @@ use serde_json::json;
 
 use crate::kit::added_fault::{HarmfulFault, without_repeats};
 use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
+use crate::kit::lab::{Lab, Shared, Task};
 use crate::kit::least_length::{LengthSearch, Lengths, first_starts};
 use crate::kit::outcome::{Failure, Outcome, violates_safety};
-use crate::kit::runner::{Runner, Step, Task, Work};
-use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::search::{STEPS_MAX, Search, Work};
 use crate::kit::strip::Interval;
-use crate::kit::timed_fault::{TimedFault, span, steps};
-use crate::kit::trial::{change, changed, with_step};
+use crate::kit::timed_fault::{TimedFault, span, steps, with_step};
+use crate::kit::trial::{change, changed};
 
 /// Longest length of a fault for which no start does harm.
 #[derive(Clone, PartialEq, Debug)]
@@ -124,11 +122,13 @@ impl LongestSafe {
 }
 
 /// Search for a [`LongestSafe`], which can be interrupted at any time.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct LongestSafeSearch {
     /// The result before any search.
     empty: LongestSafe,
-    task: Task<(Lengths, Option<OtherPoint>)>,
+    task: Task,
+    found: Shared<Lengths>,
+    point: Shared<Option<OtherPoint>>,
 }
 
 impl LongestSafeSearch {
@@ -164,24 +164,28 @@ impl LongestSafeSearch {
             other_point: None,
         };
         let other = at_other_point(&fault);
-        let body = move |runner: &mut Runner, (found, point): &mut (Lengths, Option<OtherPoint>)| {
-            let first = first_starts(runner, &fault)?;
-            search(&fault, &first).run(runner, longest, found)?;
-            other.as_ref().map_or(Ok(()), |other| other.examine(runner, found, point))
-        };
-        Ok(Self { empty, task: Task::new(Work::steps(STEPS_MAX), Default::default(), Arc::new(body)) })
+        let shared: (Shared<Lengths>, Shared<Option<OtherPoint>>) = Default::default();
+        let (found, point) = shared.clone();
+        let task = Task::new(Work::steps(STEPS_MAX), |lab| async move {
+            let first = first_starts(&lab, &fault).await;
+            search(&fault, &first).run(&lab, longest, &found).await;
+            if let Some(other) = other {
+                other.examine(&lab, &found, &point).await;
+            }
+        });
+        Ok(Self { empty, task, found: shared.0, point: shared.1 })
     }
 
     /// Ends the search when its runs have taken this number of simulation steps.
     #[must_use]
-    pub fn with_budget(mut self, budget: u64) -> Self {
-        self.task.budget.steps = budget;
+    pub fn with_budget(self, budget: u64) -> Self {
+        self.task.lab.set_budget(Work::steps(budget));
         self
     }
 
     /// Returns the number of simulation steps of all runs so far.
-    pub const fn cost(&self) -> u64 {
-        self.task.runner.spent.steps
+    pub fn cost(&self) -> u64 {
+        self.task.spent().steps
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -191,23 +195,23 @@ impl LongestSafeSearch {
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> LongestSafe {
-        let (Lengths { mut passing, failing, unsettled }, other_point) = self.task.found.clone();
+        let (Lengths { mut passing, failing, unsettled }, other_point) = (self.found.get(), self.point.get());
         kernel::order::by_key(&mut passing, |(length, _)| *length);
         let examined =
             passing.iter().map(|&(length, proven)| ExaminedLength { length: span(length), proven }).collect();
-        let (harmful, runs) = (failing.map(HarmfulFault::of), 1 + self.task.runner.spent.runs);
+        let (harmful, runs) = (failing.map(HarmfulFault::of), 1 + self.task.spent().runs);
         LongestSafe { examined, harmful, runs, unsettled, other_point, ..self.empty.clone() }
     }
 
     /// Returns the result as JSON.
     pub(crate) fn save(&self) -> serde_json::Value {
-        let (Lengths { passing, failing, unsettled }, point) = &self.task.found;
+        let (Lengths { passing, failing, unsettled }, point) = (self.found.get(), self.point.get());
         // The bits keep the share exact.
         let passing: Vec<_> = passing.iter().map(|(length, proven)| (*length, proven.to_bits())).collect();
         let point = point.map(|point| [point.is_before_send, point.sets_limit, point.repeats_write]);
         // A start between two steps has its further microseconds as a third number.
         let failing = failing.map(|(start, length)| [steps(start), length, start.as_micros() % STEP_MICROS]);
-        json!((self.task.runner.spent.runs, failing, passing, unsettled.map(|why| why as usize), point))
+        json!((self.task.spent().runs, failing, passing, unsettled.map(|why| why as usize), point))
     }
 
     /// Ends the search with the result that [`LongestSafeSearch::save`] returned for the same search.
@@ -234,8 +238,10 @@ impl LongestSafeSearch {
             repeats_write,
         });
         fits.then(|| {
-            self.task.found = (Lengths { passing, failing, unsettled }, point);
-            (self.task.runner.spent.runs, self.task.is_over) = (runs.into(), true);
+            self.found.set(Lengths { passing, failing, unsettled });
+            self.point.set(point);
+            self.task.lab.account.lock().spent.runs = runs.into();
+            self.task.cancel();
         })
     }
 }
@@ -268,28 +274,29 @@ fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
 
 impl MovedPause {
     /// Lowers the limit if this point has a lower one. Sets `point` as soon as `found` holds for it.
-    fn examine(&self, runner: &mut Runner, found: &mut Lengths, point: &mut Option<OtherPoint>) -> Step<()> {
-        let first = &first_starts(runner, &self.patient)?;
-        let (Some((longest, proven)), patient) = (found.longest(), search(&self.patient, first)) else {
-            return Ok(());
+    async fn examine(&self, lab: &Lab, found: &Shared<Lengths>, point: &Shared<Option<OtherPoint>>) {
+        let first = &first_starts(lab, &self.patient).await;
+        let (Some((longest, proven)), patient) = (found.get().longest(), search(&self.patient, first)) else {
+            return;
         };
         let most = if proven < 1.0 { SAMPLE } else { Work::runs(u64::MAX) };
-        let Some(strip) = patient.starts(runner, longest, most)? else { return Ok(()) };
+        let Some(strip) = patient.starts(lab, longest, most).await else { return };
         let failing = patient.failing(&strip).map(|start| (start, longest));
-        if failing.is_none() && (strip.unsettled().is_some() || runner.is_spent()) {
-            return Ok(());
+        if failing.is_none() && (strip.unsettled().is_some() || lab.is_spent()) {
+            return;
         }
-        let point = point.insert(OtherPoint { sets_limit: failing.is_some(), ..self.point });
+        let examined = OtherPoint { sets_limit: failing.is_some(), ..self.point };
+        point.set(Some(examined));
         if failing.is_some() {
-            found.failing = failing;
-            patient.run(runner, longest, found)?;
+            found.lock().failing = failing;
+            patient.run(lab, longest, found).await;
         } else {
-            found.passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
+            found.lock().passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
         }
-        if let Some((longest, _)) = found.longest() {
-            let strip = search(&self.fault, first).starts(runner, longest, SAMPLE)?;
-            point.repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
+        if let Some((longest, _)) = found.get().longest() {
+            let strip = search(&self.fault, first).starts(lab, longest, SAMPLE).await;
+            let repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
+            point.set(Some(OtherPoint { repeats_write, ..examined }));
         }
-        Ok(())
     }
 }

@@ -8,8 +8,8 @@ use crate::kit::claim::Claim;
 use crate::kit::outcome::Outcome;
 use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::strip::{Interval, Strip, StripSearch};
-use crate::kit::timed_fault::span;
-use crate::kit::trial::{change, with_step};
+use crate::kit::timed_fault::{span, with_step};
+use crate::kit::trial::change;
 use crate::kit::vary::Vary;
 use crate::questions::longest_safe::{LongestSafe, LongestSafeSearch};
 
@@ -81,7 +81,7 @@ impl Odds {
 }
 
 /// Search for [`Odds`]. It consists of independent searches, which can run on several threads.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct OddsSearch {
     second: Option<Vary>,
     /// Values of the second duration, each with the searches for its row.

@@ -8,7 +8,7 @@ use scenario::Trial;
 
 use super::fixes::system::{at_other_starts, is_movable};
 use crate::kit::outcome::Failure;
-use crate::kit::runner::Work;
+use crate::kit::search::Work;
 use crate::kit::sweep::{Budget, Survey, Sweep};
 use crate::kit::trial::{change, changed};
 use crate::kit::violation::Sought;

@@ -6,8 +6,7 @@ use kernel::Span;
 use scenario::expect::{Outcome as Checked, check_assessment, check_verdict};
 use scenario::{Assessment, Data, Judged, Trial, Unsettled, Verdict};
 
-use crate::kit::snapshots;
-use crate::kit::strip::{Interval, StripSearch};
+use crate::kit::strip::{Interval, StripSearch, forget_snapshots};
 use crate::kit::trial::with_time;
 use crate::kit::vary::Vary;
 
@@ -50,7 +49,7 @@ fn meets(verdict: &Verdict, assessment: Assessment, expected: &Expect) -> bool {
 /// Looks for a value with another result. If there is none, returns whether some values were only sampled.
 pub(crate) fn examine(document: &Document, vary: &Vary, expected: &Expect) -> Result<bool, Contradiction> {
     let found = search(document, vary, expected);
-    snapshots::forget();
+    forget_snapshots();
     found
 }
 

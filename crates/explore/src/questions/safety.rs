@@ -14,10 +14,10 @@ use serde_json::{Value, json};
 
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
 use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
+use crate::kit::lab::{Lab, Shared, Task};
 use crate::kit::new_fault::Form;
 use crate::kit::outcome::Failure;
-use crate::kit::runner::{Runner, Step, Task, Work};
-use crate::kit::search::Search;
+use crate::kit::search::{Search, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Sizes, Survey};
 use crate::kit::timed_fault::span;
 use crate::kit::violation::Sought;
@@ -47,7 +47,7 @@ impl Safety {
         let mut search = SafetySearch::start(document, WARNING, !is_unchecked).ok()?;
         while !search.advance(u64::MAX) {}
         let found = search.result();
-        matches!(found, Self::Exposed { .. } | Self::Damaged).then(|| found.clone())
+        matches!(found, Self::Exposed { .. } | Self::Damaged).then_some(found)
     }
 
     /// Returns the result as JSON, so that another process can [restore](Safety::restore) it.
@@ -87,8 +87,11 @@ fn scope(kind: HolderFault) -> Scope {
 }
 
 /// Search for the [`Safety`] of a document, which can be interrupted at any time.
-#[derive(Clone, Debug)]
-pub struct SafetySearch(Task<Findings>);
+#[derive(Debug)]
+pub struct SafetySearch {
+    task: Task,
+    found: Shared<Findings>,
+}
 
 #[derive(Clone, Debug)]
 struct Findings {
@@ -119,43 +122,43 @@ impl SafetySearch {
         let data = survey.as_ref().map_or(Data::Open, |survey| survey.judged.assessment.data);
         let safety = if data == Data::Damaged { Safety::Damaged } else { Safety::Unknown };
         let survey = survey.filter(|survey| data == Data::Intact && survey.has_rival());
-        let body = move |runner: &mut Runner, found: &mut Findings| {
-            let Some(survey) = &survey else { return Ok(()) };
+        let found = Shared::new(Findings { safety, is_least: false });
+        let shared = found.clone();
+        let task = Task::new(budget, |lab| async move {
+            let Some(survey) = &survey else { return };
             if looks_first {
-                let look = || query(survey, &HolderFault::ALL, Budget { most: LOOK, ..Budget::FIRST_ROUND });
-                let Some(seen) = runner.sweep(survey, &look)?.found.as_ref().map(exposed) else {
-                    return Ok(());
-                };
-                found.safety = seen;
+                let look = query(survey, &HolderFault::ALL, Budget { most: LOOK, ..Budget::FIRST_ROUND });
+                let Some(seen) = lab.sweep(survey, look).await.found.as_ref().map(exposed) else { return };
+                shared.lock().safety = seen;
             }
-            examine(runner, survey, found)
-        };
-        Ok(Self(Task::new(budget, Findings { safety, is_least: false }, Arc::new(body))))
+            examine(&lab, survey, &shared).await;
+        });
+        Ok(Self { task, found })
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        self.0.advance(runs)
+        self.task.advance(runs)
     }
 
     /// Returns the intermediate or final result.
-    pub fn result(&self) -> &Safety {
-        &self.0.found.safety
+    pub fn result(&self) -> Safety {
+        self.found.get().safety
     }
 
     /// Returns the claims of the result, for the document with which the search was started.
     pub fn claims(&self, document: &Document) -> Vec<Claim> {
         let safe_up_to = |kind: HolderFault, most: Span| {
-            let (scope, runs) = (scope(kind).up_to(Extent::Time(most)), self.0.runner.spent.runs);
+            let (scope, runs) = (scope(kind).up_to(Extent::Time(most)), self.task.spent().runs);
             let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(runs));
             Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
         };
-        match self.result() {
+        match &self.result() {
             Safety::Protected(longest) => {
                 [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
             }
             Safety::Exposed { kind, worker, fault } => {
-                let claim = if self.0.found.is_least {
+                let claim = if self.found.lock().is_least {
                     safe_up_to(*kind, fault.length.saturating_sub(span(1)))
                 } else {
                     Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
@@ -175,37 +178,34 @@ fn query(survey: &Survey, kinds: &[HolderFault], budget: Budget) -> Query {
 }
 
 /// Searches the shortest pause that does damage, or else the shortest partition.
-fn examine(runner: &mut Runner, survey: &Arc<Survey>, found: &mut Findings) -> Step<()> {
+async fn examine(lab: &Lab, survey: &Arc<Survey>, found: &Shared<Findings>) {
     let mut is_protected = survey.gets_work_done;
     for kinds in [&[HolderFault::Pause, HolderFault::PauseBeforeSend][..], &[HolderFault::Partition]] {
         let record =
-            runner.sweep(survey, &|| Query { sizes: Sizes::Least, ..query(survey, kinds, Budget::LIMIT) })?;
+            lab.sweep(survey, Query { sizes: Sizes::Least, ..query(survey, kinds, Budget::LIMIT) }).await;
         if let Some(hit) = &record.found {
-            *found = Findings { safety: exposed(hit), is_least: record.rounds >= Budget::LIMIT.rounds };
-            if let Some(plain) = as_plain_pause(runner, survey, hit)? {
-                found.safety = exposed(&plain);
+            found.set(Findings { safety: exposed(hit), is_least: record.rounds >= Budget::LIMIT.rounds });
+            if let Some(plain) = as_plain_pause(lab, survey, hit).await {
+                found.lock().safety = exposed(&plain);
             }
-            return Ok(());
+            return;
         }
         is_protected &= record.has_found_none();
     }
     if is_protected {
-        found.safety = Safety::Protected(survey.lengths.longest);
+        found.lock().safety = Safety::Protected(survey.lengths.longest);
     }
-    Ok(())
 }
 
 /// For a pause just before a message leaves, returns a plain one of the same length that does damage. It is easier to follow.
-fn as_plain_pause(runner: &mut Runner, survey: &Arc<Survey>, hit: &Hit) -> Step<Option<Hit>> {
+async fn as_plain_pause(lab: &Lab, survey: &Arc<Survey>, hit: &Hit) -> Option<Hit> {
     let Some(length) = hit.fault.size().filter(|_| hit.fault.form == Form::PauseBeforeSend) else {
-        return Ok(None);
+        return None;
     };
-    let record = runner.sweep(survey, &|| {
-        let mut plain = query(survey, &[HolderFault::Pause], Budget::FIRST_ROUND);
-        plain.faults = plain.faults.into_iter().map(|entry| entry.at_most(length)).collect();
-        Query { sizes: Sizes::Longest, ..plain }
-    })?;
-    Ok(record.found.clone())
+    let mut plain = query(survey, &[HolderFault::Pause], Budget::FIRST_ROUND);
+    plain.faults = plain.faults.into_iter().map(|entry| entry.at_most(length)).collect();
+    let record = lab.sweep(survey, Query { sizes: Sizes::Longest, ..plain }).await;
+    record.found.clone()
 }
 
 fn exposed(hit: &Hit) -> Safety {

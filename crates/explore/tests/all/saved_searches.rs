@@ -43,10 +43,12 @@ fn a_search_that_is_rebuilt_from_texts_gives_the_same_strip() {
 fn odds_are_the_same_if_their_strips_run_elsewhere() {
     let starts: Vary = "fault.gc.at=0s..3s".parse().unwrap();
     let lengths: Vary = "fault.gc.for=1s..60s".parse().unwrap();
-    let searches =
-        [OddsSearch::new(&nightly(), &starts, Some(&lengths)), OddsSearch::of_points(&nightly(), &lengths)];
-    for mut here in searches.map(Result::unwrap) {
-        let mut there = here.clone();
+    let searches = || {
+        [OddsSearch::new(&nightly(), &starts, Some(&lengths)), OddsSearch::of_points(&nightly(), &lengths)]
+    };
+    for (mut here, mut there) in
+        searches().map(Result::unwrap).into_iter().zip(searches().map(Result::unwrap))
+    {
         here.finish();
         there.strips().into_iter().for_each(|search| run_elsewhere(search, u64::MAX));
         assert_eq!(there.odds().unwrap(), here.odds().unwrap());
@@ -57,8 +59,8 @@ fn odds_are_the_same_if_their_strips_run_elsewhere() {
 fn the_harmful_time_is_the_same_if_its_rounds_run_elsewhere() {
     let starts: Vary = "fault.gc.at=0s..3s".parse().unwrap();
     let lengths = "0s..40s".parse().unwrap();
-    let mut here = HarmfulTimeSearch::for_lengths(&nightly(), "gc", Some(&starts), &lengths).unwrap();
-    let mut there = here.clone();
+    let start = || HarmfulTimeSearch::for_lengths(&nightly(), "gc", Some(&starts), &lengths).unwrap();
+    let (mut here, mut there) = (start(), start());
     while !here.advance(u64::MAX) {}
     let mut rounds = 0;
     while let parts = there.strip_round()
@@ -77,7 +79,7 @@ fn safety_is_restored_and_other_values_are_refused() {
     while !search.advance(100) {}
     assert!(matches!(search.result(), Safety::Exposed { .. }));
     let protected = Safety::Protected(kernel::Span::from_millis(30_500));
-    for safety in [search.result().clone(), protected, Safety::Damaged, Safety::Unknown] {
+    for safety in [search.result(), protected, Safety::Damaged, Safety::Unknown] {
         assert_eq!(Safety::restore(&sent(&safety.save())), Some(safety));
     }
     for wrong in

@@ -76,9 +76,9 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
 #[test]
 fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let document = story("kleppmann-gc-pause");
-    let mut search =
-        FixSearch::new(&document, &"fault.gc.at=0s..5s".parse().unwrap()).unwrap().with_budget(5_000_000);
-    let mut in_order = search.clone();
+    let start =
+        || FixSearch::new(&document, &"fault.gc.at=0s..5s".parse().unwrap()).unwrap().with_budget(5_000_000);
+    let (mut search, mut in_order) = (start(), start());
     assert!(in_order.advance(u64::MAX));
     let all = in_order.result();
     assert_eq!(

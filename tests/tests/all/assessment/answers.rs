@@ -16,7 +16,7 @@ fn run(name: &str, changes: &[(&str, &str)]) -> Run {
 fn safety(name: &str, changes: &[(&str, &str)], budget: u64) -> Safety {
     let mut search = SafetySearch::new(&document(name, changes), budget).unwrap();
     while !search.advance(u64::MAX) {}
-    search.result().clone()
+    search.result()
 }
 
 /// Returns the actual values of the expectations that fail.

@@ -170,7 +170,7 @@ fn no_pause_damages_a_protected_scenario() {
     for (name, document) in chosen {
         let mut search = SafetySearch::new(&document, 50_000_000).unwrap();
         while !search.advance(u64::MAX) {}
-        let Safety::Protected(longest) = *search.result() else { continue };
+        let Safety::Protected(longest) = search.result() else { continue };
         protected += 1;
         let (subject, mut rng) = (SafetySearch::subject(&document), sampling::rng(27_002));
         let scenario = subject.scenario().unwrap();

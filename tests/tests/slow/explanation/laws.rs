@@ -263,7 +263,7 @@ fn a_hint_is_true_when_it_is_followed() {
     {
         let mut search = SafetySearch::new(&document, 500_000).unwrap();
         while !search.advance(u64::MAX) {}
-        let Safety::Exposed { kind, worker, fault } = search.result() else { continue };
+        let Safety::Exposed { kind, worker, fault } = &search.result() else { continue };
         let example = search.result().example(&document).unwrap_or_else(|| panic!("{name}: no example"));
         let mut by_button = document.clone();
         for change in &example.changes {

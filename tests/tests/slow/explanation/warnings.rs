@@ -48,5 +48,5 @@ fn a_program_whose_claims_time_out_gets_no_warning_and_is_not_called_protected()
     let document = of_explanation("claims-time-out", &[]);
     let mut search = SafetySearch::new(&document, 5_000_000).unwrap();
     while !search.advance(u64::MAX) {}
-    assert_eq!((Safety::warning(&document), search.result()), (None, &Safety::Unknown));
+    assert_eq!((Safety::warning(&document), search.result()), (None, Safety::Unknown));
 }

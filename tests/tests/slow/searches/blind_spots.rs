@@ -42,8 +42,8 @@ fn single_fault_of(document: &Document, kinds: Vec<FaultKind>) -> Fault {
 /// Returns the cell of the user's own lock, as another thread would restore it.
 fn own_cell(document: &Document, fault: LockFault) -> Cell {
     let column = LockFault::COLUMNS.iter().position(|column| *column == fault).unwrap();
-    let mut search = LockTable::new(document, &["own"], None).unwrap().column_searches().swap_remove(column);
-    let mut restored = search.clone();
+    let start = || LockTable::new(document, &["own"], None).unwrap().column_searches().swap_remove(column);
+    let (mut search, mut restored) = (start(), start());
     while !search.advance(u64::MAX) {}
     restored.restore(&search.save()).unwrap();
     assert_eq!(restored.result(), search.result());

@@ -202,7 +202,7 @@ fn search(document: &Document, kinds: &[FaultKind], budget: u64) -> SearchAnswer
 fn safety(document: &Document) -> Safety {
     let mut search = SafetySearch::new(document, 500_000_000).unwrap();
     while !search.advance(u64::MAX) {}
-    search.result().clone()
+    search.result()
 }
 
 /// Returns true if the plain run of the faults that were found has a stale write that damages the data.

@@ -1,14 +1,18 @@
 //! The outcome for every value of one duration.
 
 mod between_steps;
+mod sample;
 mod search;
+mod snapshots;
 mod state;
 
 use document::{Document, Problems};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Amount, Assessment, Availability, Data, Tone, Unsettled, Verdict, VerdictNumber};
 
+pub(crate) use self::sample::{observed, sample};
 pub use self::search::StripSearch;
+pub(crate) use self::snapshots::forget_snapshots;
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::outcome::Outcome;
 use crate::kit::timed_fault::span;

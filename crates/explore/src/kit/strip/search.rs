@@ -7,14 +7,14 @@ use kernel::Span;
 use serde_json::{Value, json};
 
 use super::between_steps::BetweenSteps;
+use super::sample::{sample, sample_between_steps};
+use super::snapshots::{forget_snapshots, sample_from_snapshot};
 use super::{Interval, Strip, joined, state};
 use crate::kit::catalogue::OwnFault;
 use crate::kit::cover::{Cover, Steps};
 use crate::kit::outcome::Outcome;
 use crate::kit::search::STEPS_MAX;
-use crate::kit::snapshots::{self, sample_from_snapshot};
-use crate::kit::timed_fault::{is_whole, span, steps};
-use crate::kit::trial::{sample, sample_between_steps, with_step};
+use crate::kit::timed_fault::{is_whole, span, steps, with_step};
 use crate::kit::vary::Vary;
 
 /// Search for a [`Strip`], which can be interrupted at any time.
@@ -124,7 +124,7 @@ impl StripSearch {
         }
         let is_over = self.is_over();
         if is_over {
-            snapshots::forget();
+            forget_snapshots();
         }
         is_over
     }

@@ -28,14 +28,14 @@ use scenario::{Judged, Trial};
 pub(crate) use self::ends::SHORTEST;
 use self::ends::{Ends, Race, Side, sizes_between};
 use self::moments::{Event, Kind, Moment, kinds, moments};
-pub(crate) use self::record::{Hit, Record, widened};
+pub(crate) use self::record::{Hit, Record};
 use self::starts::Start;
 pub(crate) use self::starts::beside_moments;
 pub(crate) use self::survey::{Survey, calm};
 use super::catalogue::Entry;
 use super::cover::{Cover, Steps, within};
 use super::new_fault::{Form, NewFault};
-use super::runner::Work;
+use super::search::Work;
 use super::timed_fault::{is_whole, span, steps};
 use super::violation::{Harm, Sought, has_repeat};
 
@@ -83,8 +83,7 @@ impl Budget {
     /// Both ends of the gaps of round 0, which a limit needs, and the other gaps of a short run.
     pub(crate) const LIMIT: Self = Self { rounds: 2, enough: Work::steps(500_000), ..Self::FIRST_ROUND };
     /// For a caller that stops the sweep itself.
-    pub(crate) const ENDLESS: Self =
-        Self { rounds: usize::MAX, most: Work::steps(u64::MAX), ..Self::FIRST_ROUND };
+    pub(crate) const ENDLESS: Self = Self { rounds: usize::MAX, most: Work::ANY, ..Self::FIRST_ROUND };
 }
 
 /// A fault of the query, as the sweep runs it.
@@ -323,7 +322,7 @@ impl Sweep {
         let (scenario, role) = (&self.survey.scenario, self.record.faults[case.fault].entry.role);
         let (violation, harm) = (self.sought.violation(&judged, &facts), Harm::of(&judged, &scenario.lock));
         let hit = Hit { fault, role, at: case.at, judged, violation, harm, has_repeat: has_repeat(&facts) };
-        let fails = self.sought.is_in(&hit);
+        let fails = hit.is(self.sought);
         self.work = self.work.plus(Work::of_run(judged.steps));
         self.record.add(case.fault, &hit, &trial.steps_reached(), &self.survey);
         let side = Side::of(&judged, &facts, fails);

@@ -7,10 +7,11 @@ use scenario::{Data, Judged, Simulation, StepsReached, Unsettled};
 use super::Survey;
 use super::job::actions;
 use crate::kit::catalogue::{Entry, Role};
-use crate::kit::covered::{Covered, Unreached};
+use crate::kit::covered::{Covered, Unreached, widened};
 use crate::kit::mark::Mark;
 use crate::kit::new_fault::NewFault;
-use crate::kit::violation::{Harm, Violation};
+use crate::kit::outcome::Failure;
+use crate::kit::violation::{Harm, Sought, Violation};
 
 /// A fault with its start, and its settled run.
 #[derive(Clone, Debug)]
@@ -27,6 +28,19 @@ pub(crate) struct Hit {
 }
 
 impl Hit {
+    /// Returns true if the run is a sought one. A repeated write is that only for [`Sought::OwnRetry`].
+    pub(super) fn is(&self, sought: Sought) -> bool {
+        match sought {
+            Sought::AnyViolation | Sought::Damage | Sought::Duplicates | Sought::Failure(Failure::Damage) => {
+                self.violation == Some(Violation::Unsafe)
+            }
+            Sought::WorstHarm => matches!(self.harm, Harm::Unjudged | Harm::Effects),
+            Sought::OwnRetry => self.only_repeats_write(),
+            Sought::Failure(failure) => self.harm >= Harm::Unjudged || failure.occurs_in(&self.judged),
+            Sought::LongestIdle => false,
+        }
+    }
+
     /// Returns true if all damage comes from a holder that has sent its own write again.
     pub(crate) fn only_repeats_write(&self) -> bool {
         self.judged.assessment.is_unsafe && self.harm < Harm::Unjudged
@@ -216,14 +230,4 @@ fn unreached(records: &[&Record], scenario: &Scenario, with_shutdown: bool) -> V
         }
     }
     all
-}
-
-/// Returns the least range that contains both.
-pub(crate) fn widened(one: Option<(Span, Span)>, other: Option<(Span, Span)>) -> Option<(Span, Span)> {
-    match (one, other) {
-        (Some((least, most)), Some((other_least, other_most))) => {
-            Some((least.min(other_least), most.max(other_most)))
-        }
-        _ => one.or(other),
-    }
 }

@@ -14,7 +14,7 @@ use super::moments::{Kind, Moment, kinds, moments};
 use crate::kit::catalogue::{Entry, Inputs, Lengths, Role, catalogue, own_entries};
 use crate::kit::new_fault::NewFault;
 use crate::kit::outcome::gets_work_done;
-use crate::kit::runner::Work;
+use crate::kit::search::Work;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::trial::changed;
 

@@ -27,28 +27,26 @@ mod part;
 mod plan;
 mod result;
 mod shrink;
+mod tally;
 
 use std::sync::Arc;
 
 use document::model::FaultKind;
 use document::{Document, FaultKey, Path, Problems};
 use kernel::Span;
-use scenario::{Availability, Data, Trial, Unsettled, Verdict};
+use scenario::{Data, Trial};
 
-use self::part::{Part, Space, Task, Tried};
+use self::part::{Part, Space, Task};
 use self::plan::Plan;
 pub use self::result::Coverage;
 pub(crate) use self::result::Disruption;
 pub use self::result::SearchScope;
 pub use self::result::{Counterexample, SearchAnswer, SearchEnd, SearchResult};
-use self::shrink::Shrinking;
 pub(crate) use self::shrink::rounded_up;
+use self::tally::Tally;
 use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};
-use crate::kit::covered::Covered;
 use crate::kit::new_fault::Form;
-use crate::kit::outcome::Outcome;
-use crate::kit::runner::Work;
-use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::search::{STEPS_MAX, Search, Work};
 use crate::kit::sweep::{Budget, Query, Record, Survey, Sweep};
 use crate::kit::violation::{Sought, Violation};
 
@@ -137,7 +135,7 @@ fn sweeps(survey: &Arc<Survey>, faults: Vec<Entry>, sought: Sought, budget: Budg
 }
 
 /// Search for a [`Counterexample`], which can be interrupted at any time.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct CounterexampleSearch {
     space: Arc<Space>,
     scope: SearchScope,
@@ -147,19 +145,8 @@ pub struct CounterexampleSearch {
     budget: Work,
     /// Work of the earlier rounds.
     spent: Work,
-    /// Longest takeover without faults.
-    takeover: Span,
-    /// Faults to reduce in the next round, and the latest ones that have had their round.
-    to_reduce: Option<Shrinking>,
-    reduced: Option<Shrinking>,
-    /// Verdict of the first run that has shown damage from a repeated write.
-    retry: Option<Verdict>,
-    /// Number of runs with a violation that is not sought.
-    other_violations: u64,
-    covered: Coverage,
-    judged: u64,
-    unjudged: Vec<(Unsettled, u64)>,
-    disruptions: Vec<Disruption>,
+    /// The runs of the earlier rounds.
+    tally: Tally,
     end: Option<SearchEnd>,
 }
 
@@ -249,15 +236,7 @@ impl CounterexampleSearch {
             parts: vec![without_faults],
             budget: Work { runs: budget, steps: STEPS_MAX },
             spent: Work::default(),
-            takeover: Span::ZERO,
-            to_reduce: None,
-            reduced: None,
-            retry: None,
-            other_violations: 0,
-            covered: Coverage::default(),
-            judged: 0,
-            unjudged: Vec::new(),
-            disruptions: Vec::new(),
+            tally: Tally::default(),
             end: None,
         })
     }
@@ -272,7 +251,11 @@ impl CounterexampleSearch {
 
     /// Returns the number of simulation steps of all runs so far.
     pub fn cost(&self) -> u64 {
-        self.spent.steps + self.parts.iter().map(|part| part.spent.steps).sum::<u64>()
+        self.spent_so_far().steps
+    }
+
+    fn spent_so_far(&self) -> Work {
+        self.parts.iter().fold(self.spent, |sum, part| sum.plus(part.spent))
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -296,7 +279,7 @@ impl CounterexampleSearch {
 
     /// Returns the used part of the budget, from 0 to 1.
     pub fn progress(&self) -> f64 {
-        let runs = self.spent.runs + self.parts.iter().map(|part| part.spent.runs).sum::<u64>();
+        let runs = self.spent_so_far().runs;
         let used = (runs as f64 / self.budget.runs as f64).max(self.cost() as f64 / self.budget.steps as f64);
         if self.end.is_some() { 1.0 } else { used.min(1.0) }
     }
@@ -306,72 +289,75 @@ impl CounterexampleSearch {
     }
 
     /// Returns the number of runs with a violation that is not sought.
-    pub(crate) const fn other_violations(&self) -> u64 {
-        self.other_violations
+    pub(crate) fn other_violations(&self) -> u64 {
+        self.tally.other_violations
     }
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> SearchResult {
-        self.clone().collected().0
+        self.result_of(&self.tally_so_far())
     }
 
     /// Returns the result with its meaning for the workers' program.
     pub fn answer(&self) -> SearchAnswer {
-        let (result, search) = self.clone().collected();
+        let tally = self.tally_so_far();
+        let records: Vec<&Record> = self.sweeps().map(|sweep| &sweep.record).collect();
         SearchAnswer {
-            has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
-            repeats_write: search.retry.is_some(),
-            retry: search.retry,
-            gets_work_done: search.space.survey.gets_work_done,
-            covered: search.swept(),
+            has_flaw: tally.found.as_ref().is_some_and(|found| found.goal.is_flaw()),
+            repeats_write: tally.retry.is_some(),
+            retry: tally.retry,
+            gets_work_done: self.space.survey.gets_work_done,
+            covered: Record::covered_by(&records, &self.space.survey.scenario),
             scenario: self.space.document.scenario().ok(),
-            result,
+            result: self.result_of(&tally),
         }
     }
 
-    /// Returns the result, and the search with the results of its current round.
-    fn collected(mut self) -> (SearchResult, Self) {
-        self.collect();
+    /// Returns the tally with the runs of the current round.
+    fn tally_so_far(&self) -> Tally {
+        let mut tally = self.tally.clone();
+        self.parts.iter().flat_map(|part| &part.tried).for_each(|run| tally.add(run, &self.space));
+        tally
+    }
+
+    /// Returns all sweeps, also those that have their turn.
+    fn sweeps(&self) -> impl Iterator<Item = &Sweep> {
+        let running = self
+            .parts
+            .iter()
+            .filter_map(|part| if let Task::Sweep(_, sweep) = &part.task { Some(&**sweep) } else { None });
+        self.plan.sweeps().chain(running)
+    }
+
+    fn result_of(&self, tally: &Tally) -> SearchResult {
         let (mut single_faults, mut untried_faults, mut proven) = (0, 0, 0.0);
-        for sweep in self.plan.sweeps() {
+        for sweep in self.sweeps() {
             let (tried, untried) = sweep.record.tried_and_untried();
             (single_faults, untried_faults) = (single_faults + tried, untried_faults + untried);
             proven += sweep.proven_starts();
         }
         let starts = proven / single_faults.max(1) as f64;
-        let found = self.found().and_then(Shrinking::result);
+        let found = tally.found.as_ref().and_then(|found| found.result());
         let is_concurrent = |found: &Counterexample| {
             let run = found.document.scenario().map(|scenario| Trial::new(&scenario).judge());
             run.is_ok_and(|run| run.assessment.is_unsafe && run.assessment.data == Data::NotModelled)
         };
-        let result = SearchResult {
+        SearchResult {
             is_concurrent: found.as_ref().is_some_and(is_concurrent),
-            judged: if !self.space.survey.gets_work_done && found.is_none() { 0 } else { self.judged },
+            judged: if !self.space.survey.gets_work_done && found.is_none() { 0 } else { tally.judged },
             found,
-            runs: self.spent.runs,
-            covered: Coverage { single_faults, starts, untried_faults, ..self.covered },
-            unjudged: self.unjudged.clone(),
-            disruptions: self.disruptions.clone(),
+            runs: self.spent_so_far().runs,
+            covered: Coverage { single_faults, starts, untried_faults, ..tally.covered },
+            unjudged: tally.unjudged.clone(),
+            disruptions: tally.disruptions.clone(),
             scope: self.scope.clone(),
             end: self.end.unwrap_or(SearchEnd::Interrupted),
-        };
-        (result, self)
-    }
-
-    /// Returns what the sweeps have covered. Call it between two rounds.
-    fn swept(&self) -> Covered {
-        let records: Vec<&Record> = self.plan.sweeps().map(|sweep| &sweep.record).collect();
-        Record::covered_by(&records, &self.space.survey.scenario)
-    }
-
-    /// Returns the faults with the greatest violation.
-    fn found(&self) -> Option<&Shrinking> {
-        self.to_reduce.as_ref().or(self.reduced.as_ref())
+        }
     }
 
     /// After a lost grant, the sweeps complete round 0, in which a fault can also do damage.
     fn has_greatest_violation(&self) -> bool {
-        match self.found().map(|found| found.goal) {
+        match self.tally.found.as_ref().map(|found| found.goal) {
             Some(Violation::Unsafe) => true,
             Some(Violation::LostGrant) => !self.plan.awaits_first_round(),
             Some(Violation::RepeatedWrite) | None => false,
@@ -386,8 +372,10 @@ impl CounterexampleSearch {
             return Err(SearchEnd::Runs);
         } else if steps == 0 {
             return Err(SearchEnd::Steps);
-        } else if let Some(found) = self.to_reduce.take() {
-            vec![(Task::Shrink(Box::new(found)), runs)]
+        } else if std::mem::take(&mut self.tally.has_news)
+            && let Some(found) = &self.tally.found
+        {
+            vec![(Task::Shrink(found.start()), runs)]
         } else if self.has_greatest_violation() {
             Vec::new()
         } else {
@@ -409,58 +397,16 @@ impl CounterexampleSearch {
         for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
             self.spent = self.spent.plus(spent);
             match task {
-                Task::Judge(_) => {}
+                Task::Judge(_) | Task::Shrink(_) => {}
                 Task::Events(faults, events) => self.plan.add_faults(&faults, events),
                 Task::Sweep(index, sweep) => self.plan.take_back(index, *sweep),
-                Task::Shrink(found) => self.reduced = Some(*found),
             }
             for run in tried {
-                self.count(&run);
-                let Some(violation) = run.violation else {
-                    self.other_violations += u64::from(run.outcome == Outcome::Harm);
+                self.tally.add(&run, &self.space);
+                if run.violation.is_none() {
                     self.plan.consider(run.faults, &run.verdict);
-                    continue;
-                };
-                // A lost grant ranks above the damage of a retry in the same run.
-                if run.assessment.is_unsafe && violation != Violation::Unsafe {
-                    self.retry.get_or_insert(run.verdict);
-                }
-                if self.found().is_none_or(|known| known.goal < violation)
-                    && let Ok((document, ids)) = self.space.with_faults(&run.faults)
-                {
-                    self.to_reduce = Some(Shrinking::new(violation, self.space.sought, document, ids));
                 }
             }
-        }
-    }
-
-    /// Counts what a run has reached.
-    fn count(&mut self, Tried { faults, outcome, verdict, assessment, .. }: &Tried) {
-        if faults.is_empty() {
-            self.takeover = verdict.longest_takeover;
-        }
-        self.covered.combinations += u64::from(faults.len() > 1);
-        self.covered.takeovers += u64::from(verdict.longest_takeover > self.takeover);
-        self.covered.late_writes += u64::from(verdict.stale_accepted + verdict.stale_rejected > 0);
-        self.covered.rejected_tokens += u64::from(verdict.stale_rejected > 0);
-        if let Some(why) =
-            assessment.unsettled.filter(|_| *outcome == Outcome::Unknown && !assessment.is_unsafe)
-        {
-            match self.unjudged.iter_mut().find(|(known, _)| *known == why) {
-                Some((_, runs)) => *runs += 1,
-                None => self.unjudged.push((why, 1)),
-            }
-            return;
-        }
-        self.judged += 1;
-        let availability = assessment.availability;
-        if let Some(known) = self.disruptions.iter_mut().find(|known| known.availability == availability) {
-            known.runs += 1;
-        } else if availability != Availability::Ok {
-            let first =
-                self.space.with_faults(faults).ok().and_then(|(document, _)| document.scenario().ok());
-            let place = self.disruptions.partition_point(|worse| worse.availability > availability);
-            self.disruptions.insert(place, Disruption { availability, runs: 1, first });
         }
     }
 }

@@ -6,12 +6,11 @@ use document::{Document, Problems};
 use kernel::Span;
 use scenario::{Assessment, Judged, Simulation, Trial, Verdict};
 
-use super::shrink::Shrinking;
 use crate::kit::catalogue::{Entry, after_events};
+use crate::kit::lab;
 use crate::kit::new_fault::NewFault;
 use crate::kit::outcome::Outcome;
-use crate::kit::runner::Work;
-use crate::kit::search::Search;
+use crate::kit::search::{Search, Work};
 use crate::kit::sweep::{Survey, Sweep};
 use crate::kit::violation::{Sought, Violation};
 
@@ -44,7 +43,7 @@ impl Space {
     }
 }
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) enum Task {
     /// Judges the run with these faults.
     Judge(Vec<Placed>),
@@ -52,7 +51,7 @@ pub(super) enum Task {
     Events(Vec<Placed>, Vec<Vec<Span>>),
     /// Continues the sweep with this index in the plan.
     Sweep(usize, Box<Sweep>),
-    Shrink(Box<Shrinking>),
+    Shrink(lab::Task),
 }
 
 /// Result of a run that was continued to let it settle.
@@ -78,7 +77,7 @@ impl Tried {
 }
 
 /// A task with its share of the budget.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Part {
     space: Arc<Space>,
     pub(super) task: Task,
@@ -124,11 +123,11 @@ impl Part {
                 self.tried.push(Tried::of(vec![(hit.fault, hit.at)], &hit.judged, hit.violation));
                 Some(hit.judged.steps)
             }
-            Task::Shrink(shrinking) if shrinking.task.is_over => None,
+            Task::Shrink(shrinking) if shrinking.is_over() => None,
             Task::Shrink(shrinking) => {
-                let before = shrinking.task.runner.spent.steps;
-                shrinking.task.advance(1);
-                Some(shrinking.task.runner.spent.steps.saturating_sub(before))
+                let before = shrinking.spent().steps;
+                shrinking.advance(1);
+                Some(shrinking.spent().steps.saturating_sub(before))
             }
         }
     }

@@ -11,7 +11,7 @@ use crate::kit::catalogue::{Entry, Role};
 use crate::kit::sweep::Sweep;
 
 /// Faults that remain to be tried.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Plan {
     space: Arc<Space>,
     /// Maximum number of faults in one run.

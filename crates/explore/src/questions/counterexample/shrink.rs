@@ -1,19 +1,19 @@
 //! Reduces faults that do harm to the fewest and shortest ones.
 
-use std::sync::Arc;
-
 use document::model::FaultKind;
 use document::{Document, Dur, FaultKey, Owner, Path, ScenarioKey, skip_invalid};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
-use crate::kit::bisect::bisect;
+use crate::kit::bisect::Bisection;
 use crate::kit::catalogue::RESTART;
 use crate::kit::cover::Steps;
+use crate::kit::lab::{Lab, Shared, Task};
 use crate::kit::outcome::violates_safety;
-use crate::kit::runner::{Runner, Step, Task, Work};
-use crate::kit::timed_fault::steps;
-use crate::kit::trial::{observed, with_step};
+use crate::kit::search::Work;
+use crate::kit::strip::observed;
+use crate::kit::timed_fault::{steps, with_step};
+use crate::kit::trial::scenario_of;
 use crate::kit::violation::{Sought, Violation};
 use crate::questions::counterexample::Counterexample;
 
@@ -24,19 +24,23 @@ pub(super) struct Shrinking {
     pub(super) goal: Violation,
     sought: Sought,
     /// Its document meets the goal at all times, if its run is continued.
-    pub(super) task: Task<Counterexample>,
+    found: Shared<Counterexample>,
 }
 
 impl Shrinking {
     pub(super) fn new(goal: Violation, sought: Sought, document: Document, faults: Vec<String>) -> Self {
         let first = Counterexample { document, faults, verdict: Verdict::default(), is_reduced: false };
-        let body = move |runner: &mut Runner, found: &mut Counterexample| shrink(runner, goal, sought, found);
-        Self { goal, sought, task: Task::new(Work::steps(u64::MAX), first, Arc::new(body)) }
+        Self { goal, sought, found: Shared::new(first) }
+    }
+
+    pub(super) fn start(&self) -> Task {
+        let shrinking = self.clone();
+        Task::new(Work::ANY, |lab| async move { shrinking.shrink(&lab).await })
     }
 
     /// Returns the smallest faults so far. If changes are left, replays their run to find its duration.
     pub(super) fn result(&self) -> Option<Counterexample> {
-        let mut found = self.task.found.clone();
+        let mut found = self.found.get();
         if !found.is_reduced {
             let scenario = found.document.scenario().ok()?;
             let settled = Trial::new(&scenario).settle();
@@ -63,85 +67,95 @@ fn shows(plain: &Judged, settled: &Judged, sought: Sought) -> bool {
         && has_stale_damage(plain) == has_stale_damage(settled)
 }
 
-/// Returns the least value of a duration with which the goal is met. The goal is met at the end of `range`.
-fn shortest(
-    runner: &mut Runner,
-    goal: Violation,
-    sought: Sought,
-    document: &Document,
-    path: &Path,
-    range: Steps,
-) -> Step<u64> {
-    bisect(range, None, &mut |step, open| {
-        let answer = runner.ask(&|| {
-            let mut is_met = false;
-            let (interval, steps) = observed(step, open, || {
-                let scenario = skip_invalid(with_step(document, path, step))?.scenario_varying(path).ok()?;
-                let (run, violation) = sought.settle(&scenario);
-                is_met = violation >= Some(goal);
-                Some(run)
-            });
-            Some(((is_met, interval.steps), Work::of_run(steps)))
-        })?;
-        Ok(answer.unwrap_or((false, open)))
-    })
-}
+impl Shrinking {
+    fn document(&self) -> Document {
+        self.found.lock().document.clone()
+    }
 
-fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Counterexample) -> Step<()> {
-    // Continues with a changed document if it meets the goal.
-    let accept = |runner: &mut Runner, found: &mut Counterexample, changed: Option<Document>| {
-        let is_met = sought.ask(runner, &|| changed.as_ref()?.scenario().ok())? >= Some(goal);
-        if is_met && let Some(changed) = changed {
+    /// Returns a duration of the document in steps.
+    fn value(&self, path: &Path) -> Option<u64> {
+        Some(steps(self.found.lock().document.get(path)?.parse::<Dur>().ok()?.0))
+    }
+
+    fn with_value(&self, path: &Path, step: u64) -> Option<Document> {
+        skip_invalid(with_step(&self.document(), path, step))
+    }
+
+    /// Continues with a changed document if it meets the goal.
+    async fn accept(&self, lab: &Lab, changed: Option<Document>) {
+        let run =
+            lab.settle_and_read(scenario_of(changed.clone()), |run, facts| self.sought.violation(run, facts));
+        if run.await.is_some_and(|(_, violation)| violation >= Some(self.goal))
+            && let Some(changed) = changed
+        {
+            let mut found = self.found.lock();
             found.faults.retain(|id| changed.at(&Path::table(Owner::Fault, id)).is_some());
             found.document = changed;
         }
-        Ok(())
-    };
-    let value = |document: &Document, path: &Path| Some(steps(document.get(path)?.parse::<Dur>().ok()?.0));
-    for id in found.faults.clone() {
-        let mut without = found.document.clone();
-        accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
     }
-    for id in found.faults.clone() {
-        for key in [FaultKey::FOR, FaultKey::EXTRA] {
-            let size = Path::fault(&id, key);
-            let Some(known) = value(&found.document, &size) else { continue };
-            let is_crash = found.document.get(&Path::fault(&id, FaultKey::KIND)).as_deref()
-                == Some(FaultKind::Crash.name());
-            let floor = if is_crash { steps(RESTART).min(known) } else { 1 };
-            let least = shortest(runner, goal, sought, &found.document, &size, (floor, known))?;
-            // The known size can lie between two steps, so even the least one needs a run.
-            for shorter in [least, rounded_up(least)] {
-                accept(runner, found, skip_invalid(with_step(&found.document, &size, shorter)))?;
+
+    /// Returns the least value of a duration with which the goal is met. The goal is met at the end of `range`.
+    async fn shortest(&self, lab: &Lab, path: &Path, range: Steps) -> u64 {
+        let mut bisection = Bisection::new(range, None);
+        while let Some((step, open)) = bisection.next() {
+            let answer = lab.ask(|| {
+                let mut is_met = false;
+                let (interval, steps) = observed(step, open, || {
+                    let (run, violation) =
+                        self.sought.settle(&self.with_value(path, step)?.scenario_varying(path).ok()?);
+                    is_met = violation >= Some(self.goal);
+                    Some(run)
+                });
+                Some(((is_met, interval.steps), Work::of_run(steps)))
+            });
+            bisection.note(answer.await.unwrap_or((false, open)));
+        }
+        bisection.first()
+    }
+
+    async fn shrink(&self, lab: &Lab) {
+        for id in self.found.get().faults {
+            let mut without = self.document();
+            self.accept(lab, without.remove_fault(&id).ok().map(|_| without)).await;
+        }
+        for id in self.found.get().faults {
+            for key in [FaultKey::FOR, FaultKey::EXTRA] {
+                let size = Path::fault(&id, key);
+                let Some(known) = self.value(&size) else { continue };
+                let is_crash = self.document().get(&Path::fault(&id, FaultKey::KIND)).as_deref()
+                    == Some(FaultKind::Crash.name());
+                let floor = if is_crash { steps(RESTART).min(known) } else { 1 };
+                let least = self.shortest(lab, &size, (floor, known)).await;
+                // The known size can lie between two steps, so even the least one needs a run.
+                for shorter in [least, rounded_up(least)] {
+                    self.accept(lab, self.with_value(&size, shorter)).await;
+                }
+            }
+            let start = Path::fault(&id, FaultKey::AT);
+            if let Some(at) = self.value(&start)
+                && let Some(same) = lab.sample(Some(&self.document()), &start, at, (0, u64::MAX)).await
+            {
+                self.accept(lab, self.with_value(&start, roundest(same.steps.0, same.steps.1))).await;
             }
         }
-        let start = Path::fault(&id, FaultKey::AT);
-        if let Some(at) = value(&found.document, &start)
-            && let Some(same) = runner.sample(&|| Some(found.document.clone()), &start, at, (0, u64::MAX))?
-        {
-            accept(
-                runner,
-                found,
-                skip_invalid(with_step(&found.document, &start, roundest(same.steps.0, same.steps.1))),
-            )?;
-        }
-    }
-    // The scenario has to be long enough for a plain run to show the harm.
-    let Some(settled) = runner.settle(&|| found.document.scenario().ok())? else { return Ok(()) };
-    while let Some(run) = runner.judge(&|| found.document.scenario().ok())? {
-        let duration = value(&found.document, &Path::scenario(ScenarioKey::DURATION)).unwrap_or_default();
-        let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
-        match skip_invalid(with_step(&found.document, &Path::scenario(ScenarioKey::DURATION), longer)) {
-            Some(lengthened) if !shows(&run, &settled, sought) && longer > duration => {
-                found.document = lengthened
-            }
-            _ => {
-                (found.verdict, found.is_reduced) = (run.verdict, true);
-                break;
+        // The scenario has to be long enough for a plain run to show the harm.
+        let Some(settled) = lab.settle(self.document().scenario().ok()).await else { return };
+        while let Some(run) = lab.judge(self.document().scenario().ok()).await {
+            let path = Path::scenario(ScenarioKey::DURATION);
+            let duration = self.value(&path).unwrap_or_default();
+            let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
+            let (lengthened, mut found) = (self.with_value(&path, longer), self.found.lock());
+            match lengthened {
+                Some(lengthened) if !shows(&run, &settled, self.sought) && longer > duration => {
+                    found.document = lengthened
+                }
+                _ => {
+                    (found.verdict, found.is_reduced) = (run.verdict, true);
+                    return;
+                }
             }
         }
     }
-    Ok(())
 }
 
 /// Rounds up to two significant digits.

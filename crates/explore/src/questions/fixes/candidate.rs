@@ -7,15 +7,15 @@ use document::{Document, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
 
-use super::cost::{cost, measure, without_faults};
+use super::cost::{RECORDED_MAX, cost, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::own_fault::fails_at_another_start;
 use super::purpose::removes_cause;
 use super::variations::harm;
 use super::{Failure, Fix, Purpose, tuned};
+use crate::kit::lab::Lab;
 use crate::kit::remedy_set::{changes_of, completed, has_searched_duration, is_leader, remedy_set};
-use crate::kit::runner::{Runner, Step};
-use crate::kit::trial::{remedied, scenario_with};
+use crate::kit::trial::{remedied, scenario_of, scenario_with};
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]
@@ -132,22 +132,22 @@ impl Attempt<'_> {
     }
 
     /// Tries the durations in order, until one removes the failure for the other starts as well.
-    pub(super) fn run(&self, runner: &mut Runner, durations: &[Option<Span>]) -> Step<Tried> {
+    pub(super) async fn run(&self, lab: &Lab, durations: &[Option<Span>]) -> Tried {
         /// Number of further durations to try after one that repairs only some starts.
         const FURTHER: usize = 2;
         let Self { subject, goal, candidate } = *self;
-        let (durations, before) = (tuned::durations(runner, goal, candidate, durations)?, &goal.run.judged);
+        let (durations, before) = (tuned::durations(lab, goal, candidate, durations).await, &goal.run.judged);
         let (mut best, mut last, mut has_effect, mut end) = (None::<Helpful>, None, false, durations.len());
         for (index, duration) in durations.iter().copied().enumerate() {
             if index >= end {
                 break;
             }
-            let after = runner.settled(&|| self.fixed(&goal.document, duration)?.scenario().ok())?;
+            let after = lab.settled(scenario_of(self.fixed(&goal.document, duration))).await;
             let Some(after) = after else { continue };
             last = Some(duration);
             has_effect |= (after.assessment, damage(&after), after.losses)
                 != (before.assessment, damage(before), before.losses);
-            let Some(new) = self.helpful(runner, duration, after, best)? else { continue };
+            let Some(new) = self.helpful(lab, duration, after, best).await else { continue };
             let should_keep_lock = candidate.kinds[0].aim() == Aim::Keep;
             let misses_aim =
                 |one: Helpful| should_keep_lock && removes_cause(&goal.run, &one.after) == Some(false);
@@ -162,9 +162,9 @@ impl Attempt<'_> {
         }
         let duration = best.map(|best| best.duration).or(last);
         // A remedy that was found is not dropped for lack of its cost.
-        runner.lift_limit();
-        let fixed = || self.fixed(&subject.document, best?.duration)?.scenario().ok();
-        let cost = if best.is_some() { cost(runner, &fixed)? } else { None };
+        lab.lift_budget();
+        let fixed = best.and_then(|best| scenario_of(self.fixed(&subject.document, best.duration)));
+        let cost = if best.is_some() { cost(lab, fixed.clone()).await } else { None };
         let remedies =
             duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
         let tried = Tried {
@@ -175,7 +175,7 @@ impl Attempt<'_> {
             is_varied: false,
             fix: None,
         };
-        let (Some(best), Some(cost)) = (best, cost) else { return Ok(tried) };
+        let (Some(best), Some(cost)) = (best, cost) else { return tried };
         let changes = changes_of(&remedies);
         let fails_at_most_starts = best.fails.at_other_starts * 2 > goal.other_starts.len();
         let known = errors(&subject.document);
@@ -187,7 +187,7 @@ impl Attempt<'_> {
             repairs: candidate.goal,
             removes: best.removes,
             is_luck: best.is_luck || (fails_at_most_starts && candidate.can_be_luck(goal)),
-            has_unchecked_store: fixed().is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
+            has_unchecked_store: fixed.is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
             after: best.after,
             shares: None,
             still_breaks: Vec::new(),
@@ -202,20 +202,20 @@ impl Attempt<'_> {
         };
         // A check that leaves some of the damage does not make the incident harmless.
         let may_be_partial = fix.lint_error.is_none() && fix.purpose_in(&goal.run) == Purpose::Prevent;
-        Ok(Tried { fails: best.fails, fix: (fix.removes || may_be_partial).then_some(fix), ..tried })
+        Tried { fails: best.fails, fix: (fix.removes || may_be_partial).then_some(fix), ..tried }
     }
 
     /// Returns the result of one duration, if it helps more than the best one so far and makes nothing worse.
-    fn helpful(
+    async fn helpful(
         &self,
-        runner: &mut Runner,
+        lab: &Lab,
         duration: Option<Span>,
         after: Judged,
         best: Option<Helpful>,
-    ) -> Step<Option<Helpful>> {
+    ) -> Option<Helpful> {
         let Self { subject, goal, candidate } = *self;
         let (failure, before) = (goal.run.failure, &goal.run.judged);
-        let repaired = || self.fixed(&goal.document, duration)?.scenario().ok();
+        let repaired = || scenario_of(self.fixed(&goal.document, duration));
         let ends_stuck = after.ends_idle && Failure::Stuck.occurs_in(&after);
         // Work for which a worker still waits at the end has not been done.
         let removes = !failure.occurs_in(&after)
@@ -231,7 +231,7 @@ impl Attempt<'_> {
             Some(best) => !best.removes && reduces(failure, &best.after, &after),
             None => {
                 !moves_damage
-                    && (reduces(failure, before, &after) || self.regains(runner, &after, &repaired)?)
+                    && (reduces(failure, before, &after) || self.regains(lab, &after, repaired()).await)
             }
         };
         // A few milliseconds around the goal are no repair.
@@ -257,18 +257,18 @@ impl Attempt<'_> {
             && candidate.kinds.contains(&RemedyKind::RenewSooner)
             && after.losses > 0;
         if !helps || misses_write || is_as_slow || blocks || !is_no_worse(before, &after) {
-            return Ok(None);
+            return None;
         }
-        let as_written = || self.fixed(&subject.document, duration)?.scenario().ok();
+        let as_written = || scenario_of(self.fixed(&subject.document, duration));
         // A remedy that helps is not dropped for lack of the two runs that confirm it.
-        let limit = runner.lift_limit();
-        let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(&as_written)? };
-        let calm = calm_run(runner, &as_written)?;
-        runner.limit = limit;
+        let budget = lab.lift_budget();
+        let written = if goal.run.changes.is_empty() { Some(after) } else { lab.settled(as_written()).await };
+        let calm = calm_run(lab, as_written()).await;
+        lab.set_budget(budget);
         let (Some((written, was_written)), Some(((calm, served), was_calm))) =
             (written.zip(subject.written), calm.zip(subject.without_faults))
         else {
-            return Ok(None);
+            return None;
         };
         let holders =
             subject.scenario.worker.iter().filter(|worker| !worker.locks().is_empty()).count() as u64;
@@ -278,26 +278,23 @@ impl Attempt<'_> {
             && works_as_before(&was_calm, &calm)
             && !never_finishes
             && is_no_worse(&was_written, &written);
-        if !works || (removes && duration.is_some() && self.needs_end_of_work(runner, &after, &repaired)?) {
-            return Ok(None);
+        if !works || (removes && duration.is_some() && self.needs_end_of_work(lab, &after, repaired()).await)
+        {
+            return None;
         }
         let mut failing = 0;
-        for start in goal
-            .other_starts
-            .iter()
-            .filter(|_| removes && !candidate.kinds.contains(&RemedyKind::ForceUnlock))
-        {
-            let other = runner.settled(&|| scenario_with(&self.fixed(&goal.document, duration)?, start))?;
-            failing += usize::from(other.map_or(!runner.is_spent(), |other| failure.occurs_in(&other)));
+        let fixed = self.fixed(&goal.document, duration);
+        let has_other_starts = removes && !candidate.kinds.contains(&RemedyKind::ForceUnlock);
+        for start in if has_other_starts { &goal.other_starts[..] } else { &[] } {
+            let other = lab.settled(fixed.as_ref().and_then(|fixed| scenario_with(fixed, start))).await;
+            failing += usize::from(other.map_or(!lab.is_spent(), |other| failure.occurs_in(&other)));
         }
         // Another duration also moves the renewals, so the starts that have failed before do not stand for all.
-        let fixed = || self.fixed(&goal.document, duration);
         let can_be_luck = candidate.can_be_luck(goal);
         let fails_elsewhere = removes
             && duration.is_some()
             && (can_be_luck || failure == Failure::Stuck)
-            && (failing > 0
-                || runner.beside_budget(|runner| fails_at_another_start(runner, goal, &fixed))?);
+            && (failing > 0 || lab.beside_budget(fails_at_another_start(lab, goal, fixed)).await);
         let depends_on_start = fails_elsewhere && can_be_luck;
         if fails_elsewhere && !can_be_luck {
             failing = failing.max(1);
@@ -309,20 +306,15 @@ impl Attempt<'_> {
             && repaired().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
         let without_faults = calm.losses > 0 || Failure::of(calm.assessment).is_some();
         let fails = Fails { at_other_starts: failing, without_faults };
-        Ok(Some(Helpful { duration, after, written, removes, is_luck: overlaps || depends_on_start, fails }))
+        Some(Helpful { duration, after, written, removes, is_luck: overlaps || depends_on_start, fails })
     }
 
     /// Returns true if a duration helps only because the programs end: with longer loops, the run fails again. A job that is
     /// too long for it even without faults is another job, but a leader's loop stands for work without an end.
-    fn needs_end_of_work(
-        &self,
-        runner: &mut Runner,
-        after: &Judged,
-        repaired: &dyn Fn() -> Option<Scenario>,
-    ) -> Step<bool> {
+    async fn needs_end_of_work(&self, lab: &Lab, after: &Judged, repaired: Option<Scenario>) -> bool {
         let (scenario, failure) = (&self.subject.scenario, self.goal.run.failure);
         let is_about_holder = matches!(failure, Failure::Damage | Failure::Lost);
-        let longer = || repaired().map(with_longer_loops);
+        let longer = repaired.map(with_longer_loops);
         let fails = |run: Option<Judged>| {
             run.is_some_and(|run| {
                 let has_new_damage = run.assessment.is_unsafe && !after.assessment.is_unsafe;
@@ -330,31 +322,25 @@ impl Attempt<'_> {
             })
         };
         if scenario.worker.iter().any(is_leader) {
-            return Ok(fails(runner.settle(&longer)?));
+            return fails(lab.settle(longer).await);
         }
         let has_takeover_ahead = after.losses > 0 || scenario.fault.iter().any(is_endless);
-        Ok(is_about_holder
+        is_about_holder
             && has_takeover_ahead
-            && fails(runner.settle(&longer)?)
-            && !fails(runner.settle(&|| longer().map(without_faults))?))
+            && fails(lab.settle(longer.clone()).await)
+            && !fails(lab.settle(longer.map(without_faults)).await)
     }
 
     /// Returns true if the work resumes after a lost lock. No number shows this if nobody waited for it.
-    fn regains(
-        &self,
-        runner: &mut Runner,
-        after: &Judged,
-        fixed: &dyn Fn() -> Option<Scenario>,
-    ) -> Step<bool> {
+    async fn regains(&self, lab: &Lab, after: &Judged, fixed: Option<Scenario>) -> bool {
         let Goal { run, document, .. } = self.goal;
-        let held =
-            |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64, 0];
-        Ok(run.failure == Failure::Lost
+        let holds = |run: &Run| run.facts.beliefs.iter().any(|belief| belief.ended.is_none());
+        run.failure == Failure::Lost
             && self.candidate.kinds == [RemedyKind::AcquireAgain]
             && (is_shorter(&run.judged, after)
                 || (run.judged.programs_finished == 0
-                    && measure(runner, &|| document.scenario().ok(), held)? == Some([0, 0])
-                    && measure(runner, fixed, held)? > Some([0, 0]))))
+                    && lab.record(document.scenario().ok(), RECORDED_MAX, holds).await == Some(false)
+                    && lab.record(fixed, RECORDED_MAX, holds).await == Some(true)))
     }
 }
 

@@ -12,11 +12,13 @@ use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::claim::Basis;
 use crate::kit::covered::Covered;
+use crate::kit::lab::Lab;
 use crate::kit::mark::Mark;
-use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Hit, Record};
-use crate::kit::trial::{remedied, scenario_with};
+use crate::kit::trial::{remedied, scenario_of};
 use crate::questions::locks::{LockFault, OwnLock, Shown};
+
+pub(super) const PAUSE: FixColumn = FixColumn::Fault(LockFault::Pause);
 
 /// The columns of a table, for the first run that went wrong.
 #[derive(Clone, Debug)]
@@ -80,10 +82,13 @@ impl Columns {
     }
 }
 
-/// A document with a fix, or without one.
+/// The cells of one fix, or of the scenario as it is. Each is searched on demand, and only once.
 #[derive(Debug)]
-pub(super) struct Remedied {
+pub(super) struct Cells {
+    /// Index of the candidate.
+    pub(super) tried: Option<usize>,
     document: Option<Document>,
+    searched: Vec<(FixColumn, OnceLock<Searched>)>,
     /// The first cell that needs it computes it.
     lock: OnceLock<Option<OwnLock>>,
     /// The pauses of the workers, if they were swept before their column.
@@ -91,24 +96,26 @@ pub(super) struct Remedied {
 }
 
 /// The result of the search for one cell.
-#[derive(Clone, Debug)]
-pub(super) struct Searched {
-    column: FixColumn,
+#[derive(Debug)]
+struct Searched {
     cell: FixCell,
     /// The answer from which the cell is made, unless that is about a run to repair.
     shown: Option<Shown>,
     runs: u64,
 }
 
-impl Remedied {
-    pub(super) fn new(subject: &Subject, fix: Option<&Fix>) -> Self {
+impl Cells {
+    pub(super) fn new(subject: &Subject, tried: Option<usize>, fix: Option<&Fix>) -> Self {
         // The fault that stands for an operator has a fixed time, so it does not fit runs with other faults.
         let document = match fix {
             Some(fix) if fix.needs_operator() => None,
             Some(fix) => remedied(&subject.document, &fix.changes),
             None => Some(subject.document.clone()),
         };
-        Self { document, lock: OnceLock::new(), pauses: OnceLock::new() }
+        let columns =
+            [FixColumn::ThisRun, FixColumn::OwnFault].into_iter().chain(system::columns(&subject.scenario));
+        let searched = columns.map(|column| (column, OnceLock::new())).collect();
+        Self { tried, document, searched, lock: OnceLock::new(), pauses: OnceLock::new() }
     }
 
     pub(super) fn scenario(&self) -> Option<Scenario> {
@@ -124,97 +131,92 @@ impl Remedied {
     }
 
     /// Returns true if a pause of a worker does damage, or can leave the job undone. The column for pauses continues from these runs.
-    pub(super) fn fails_with_paused_worker(&self, runner: &mut Runner) -> Step<bool> {
-        let Some(lock) = self.lock() else { return Ok(false) };
-        let record = lock.under_pauses_of_workers(runner)?;
+    pub(super) async fn fails_with_paused_worker(&self, lab: &Lab) -> bool {
+        let Some(lock) = self.lock() else { return false };
+        let record = lock.under_pauses_of_workers(lab).await;
         let record = self.pauses.get_or_init(|| record);
         let is_undone = |hit: &Hit| Failure::NoProgress.occurs_in(&hit.judged);
-        Ok(record.found.is_some() || record.least_available.as_ref().is_some_and(is_undone))
+        record.found.is_some() || record.least_available.as_ref().is_some_and(is_undone)
     }
 
-    pub(super) fn search(
+    pub(super) async fn search(
         &self,
-        runner: &mut Runner,
+        lab: &Lab,
         (subject, goal): (&Subject, Option<&Goal>),
         fix: Option<&Fix>,
         column: FixColumn,
-    ) -> Step<Searched> {
+    ) {
         let mut shown = None;
         let mut cell = match (column, goal, &self.document) {
-            (FixColumn::ThisRun, Some(goal), _) => this_run(runner, goal, fix)?,
-            (FixColumn::OwnFault, Some(goal), _) => self.own_fault(runner, goal, fix)?,
+            (FixColumn::ThisRun, Some(goal), _) => this_run(lab, goal, fix).await,
+            (FixColumn::OwnFault, Some(goal), _) => self.own_fault(lab, goal, fix).await,
             (_, _, Some(document)) => {
-                shown = system::search(runner, document, self.lock(), column, self.pauses.get())?;
+                shown = system::search(lab, document, self.lock(), column, self.pauses.get()).await;
                 shown.clone().map_or(FixCell::untried(Failure::Damage), FixCell::of_shown)
             }
             (_, _, None) => FixCell::untried(Failure::Damage),
         };
-        cell.end_with_work(runner, subject, fix.map_or(&[], |fix| &fix.changes))?;
-        Ok(Searched { column, cell, shown, runs: runner.spent.runs })
+        cell.end_with_work(lab, subject, fix.map_or(&[], |fix| &fix.changes)).await;
+        if let Some((_, searched)) = self.searched.iter().find(|(own, _)| *own == column) {
+            searched.get_or_init(|| Searched { cell, shown, runs: lab.spent().runs });
+        }
     }
 
-    fn own_fault(&self, runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
-        let this_run = this_run(runner, goal, fix)?;
+    async fn own_fault(&self, lab: &Lab, goal: &Goal, fix: Option<&Fix>) -> FixCell {
+        let this_run = this_run(lab, goal, fix).await;
         // The first column has this failure, so it is no limit of the fix.
         if this_run.result != CellResult::Holds {
-            return Ok(FixCell { failed: None, ..this_run });
+            return FixCell { failed: None, ..this_run };
         }
-        let Some(fix) = fix else { return Ok(this_run) };
+        let Some(fix) = fix else { return this_run };
         match Repaired::new(goal, fix) {
-            Some(repaired) if !fix.needs_operator() => repaired.cell(runner, &this_run, self.lock()),
-            _ => Ok(FixCell::untried(goal.run.failure)),
+            Some(repaired) if !fix.needs_operator() => repaired.cell(lab, &this_run, self.lock()).await,
+            _ => FixCell::untried(goal.run.failure),
         }
     }
 }
 
 /// Returns the cell for the run that went wrong. It needs a simulation only if the fix was made for another run.
-pub(super) fn this_run(runner: &mut Runner, goal: &Goal, fix: Option<&Fix>) -> Step<FixCell> {
+pub(super) async fn this_run(lab: &Lab, goal: &Goal, fix: Option<&Fix>) -> FixCell {
     let run = &goal.run;
-    let Some(fix) = fix else { return Ok(FixCell::of_failed(run.clone())) };
+    let Some(fix) = fix else { return FixCell::of_failed(run.clone()) };
     let after = if fix.repairs == 0 {
         Some(fix.after)
     } else {
-        let limit = runner.lift_limit();
-        let after = runner.settle(&|| scenario_with(&remedied(&goal.document, &fix.changes)?, &[]))?;
-        runner.limit = limit;
+        let budget = lab.lift_budget();
+        let after = lab.settle(scenario_of(remedied(&goal.document, &fix.changes))).await;
+        lab.set_budget(budget);
         after
     };
-    let Some(after) = after else { return Ok(FixCell::untried(run.failure)) };
+    let Some(after) = after else { return FixCell::untried(run.failure) };
     let mut cell = FixCell::of_run(run.failure, run.deviation.clone(), run.changes.clone(), after);
     if fix.repairs == 0 && !fix.removes {
         cell.result = CellResult::Reduced;
     }
-    Ok(cell.with_work_of_run())
-}
-
-/// The cells of one fix, or of the scenario as it is.
-#[derive(Clone, Debug)]
-pub(super) struct Cells {
-    /// Index of the candidate.
-    pub(super) tried: Option<usize>,
-    pub(super) remedied: Arc<Remedied>,
-    pub(super) searched: Vec<Searched>,
+    cell.with_work_of_run()
 }
 
 impl Cells {
+    fn searched(&self, column: FixColumn) -> Option<&Searched> {
+        self.searched.iter().find(|(own, _)| *own == column)?.1.get()
+    }
+
     pub(super) fn get(&self, column: FixColumn) -> Option<&FixCell> {
-        self.searched.iter().find(|searched| searched.column == column).map(|searched| &searched.cell)
+        Some(&self.searched(column)?.cell)
     }
 
     /// Returns the answers of those columns that have one, in their order.
     pub(super) fn shown(&self, columns: &[FixColumn]) -> Vec<(FixColumn, Shown)> {
-        let searched = |column: &FixColumn| self.searched.iter().find(|searched| searched.column == *column);
-        columns.iter().filter_map(|column| Some((*column, searched(column)?.shown.clone()?))).collect()
+        columns.iter().filter_map(|column| Some((*column, self.searched(*column)?.shown.clone()?))).collect()
     }
 
-    /// Returns the cell of a column with all that is known about it, or `None` until that is complete. `all` are the cells of
-    /// all rows, those of the scenario as it is first.
+    /// Returns the cell of a column with all that is known about it, or `None` until that is complete.
     pub(super) fn cell(
         &self,
         column: FixColumn,
         columns: &Columns,
         fix: Option<&Fix>,
-        all: &[Self],
+        as_it_is: &Self,
     ) -> Option<FixCell> {
         let mut cell = self.get(column)?.clone();
         let mut others: Vec<FixCell> = Vec::new();
@@ -248,7 +250,7 @@ impl Cells {
         }
         // The first row's own fault is not varied, and a fix that makes those runs worse is not listed.
         if fix.is_some() && column != FixColumn::OwnFault {
-            let before = all.first()?.cell(column, columns, None, all)?;
+            let before = as_it_is.cell(column, columns, None, as_it_is)?;
             let has_worse_failure = before.result == CellResult::Fails && cell.failure < before.failure;
             cell.has_new_mark =
                 before.mark() == Mark::NoneFound && !matches!(cell.mark(), Mark::NoneFound | Mark::Unknown);
@@ -264,22 +266,21 @@ impl Cells {
     }
 
     /// Returns a run in which the job stays undone: after a pause, or after another fault with which that is new.
-    fn undone(&self, all: &[Self]) -> Option<FailedRun> {
+    fn undone(&self, as_it_is: &Self) -> Option<FailedRun> {
         let undone_in = |cells: &Self, fault| cells.get(FixColumn::Fault(fault)).and_then(FixCell::undone);
-        let is_new =
-            |fault: &LockFault| all.first().is_none_or(|as_it_is| undone_in(as_it_is, *fault).is_none());
+        let is_new = |fault: &LockFault| undone_in(as_it_is, *fault).is_none();
         let mut others = LockFault::COLUMNS.iter().copied().filter(is_new);
         undone_in(self, LockFault::Pause).or_else(|| others.find_map(|fault| undone_in(self, fault)))
     }
 
     /// Gives a fix the limits that its cells show, once all are finished.
-    pub(super) fn complete(&self, fix: &mut Fix, columns: &Columns, all: &[Self]) {
+    pub(super) fn complete(&self, fix: &mut Fix, columns: &Columns, as_it_is: &Self) {
         if columns.searched().into_iter().any(|column| self.get(column).is_none()) {
             return;
         }
-        let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), all));
+        let cells = columns.all[1..].iter().map(|column| self.cell(*column, columns, Some(fix), as_it_is));
         let Some(cells) = cells.collect::<Option<Vec<FixCell>>>() else { return };
-        let undone = self.undone(all);
+        let undone = self.undone(as_it_is);
         // A cell has only one run. That can hide that the fix needs every server, or the pause that decides its purpose.
         let is_kept = |run: &FailedRun| {
             run.origin == Origin::New || run.pauses_worker() || Some(run) == undone.as_ref()
@@ -312,9 +313,11 @@ impl Cells {
             }
         }
         if fix.is_defeated() || cells.iter().all(|cell| cell.result != CellResult::Unknown) {
-            let is_other =
-                |searched: &&Searched| matches!(searched.column, FixColumn::Fault(_) | FixColumn::OwnRetry);
-            fix.other_faults = self.searched.iter().filter(is_other).map(|searched| searched.runs).sum();
+            let others = columns
+                .all
+                .iter()
+                .filter(|column| matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry));
+            fix.other_faults = others.filter_map(|column| Some(self.searched(*column)?.runs)).sum();
         }
     }
 }

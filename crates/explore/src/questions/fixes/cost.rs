@@ -7,42 +7,28 @@ use document::model::{
 };
 use kernel::Span;
 use scenario::facts::Belief;
-use scenario::{Run, Simulation, report};
+use scenario::{Run, report};
 
 use super::Cost;
 use super::price::loses_host;
-use crate::kit::runner::{Runner, Step, Work as Effort};
+use crate::kit::lab::Lab;
 
 /// Maximum steps of a run with a complete trace, which needs much memory.
-const RECORDED_MAX: u64 = 100_000;
+pub(super) const RECORDED_MAX: u64 = 100_000;
 
 pub(super) fn without_faults(scenario: Scenario) -> Scenario {
     Scenario { fault: Vec::new(), ..scenario }
 }
 
 /// Returns `None` if the budget is spent.
-pub(super) fn cost(runner: &mut Runner, scenario: &dyn Fn() -> Option<Scenario>) -> Step<Option<Cost>> {
-    let crash = runner.settle(&|| with_crash(scenario()?))?;
-    let renewals = measure(runner, &|| scenario().map(without_faults), renewal_rates)?;
-    Ok(renewals.map(|[average, while_held]| Cost {
+pub(super) async fn cost(lab: &Lab, scenario: Option<Scenario>) -> Option<Cost> {
+    let crash = lab.settle(scenario.clone().and_then(with_crash)).await;
+    let renewals = lab.record(scenario.map(without_faults), RECORDED_MAX, renewal_rates).await;
+    renewals.map(|[average, while_held]| Cost {
         takeover: crash.map_or(Span::ZERO, |crash| crash.longest_idle),
         takes_over: crash.is_some_and(|crash| !crash.ends_idle && crash.programs_finished > 0),
         renewals_per_second: average as f64 / 1e6,
         renewals_per_held_second: while_held as f64 / 1e6,
-    }))
-}
-
-/// Returns numbers from the complete trace of a run, or of its beginning if it is long.
-pub(super) fn measure(
-    runner: &mut Runner,
-    scenario: &dyn Fn() -> Option<Scenario>,
-    of: fn(&Run) -> [u64; 2],
-) -> Step<Option<[u64; 2]>> {
-    runner.ask(&|| {
-        let mut simulation = Simulation::with_budget(&scenario()?, RECORDED_MAX);
-        simulation.advance(u64::MAX);
-        let effort = Effort::of_run(RECORDED_MAX - simulation.budget());
-        Some((of(&simulation.finish()), effort))
     })
 }
 

@@ -2,19 +2,22 @@
 
 use document::model::{Client, Fault, Scenario, visit};
 use document::remedies::RemedyKind;
-use document::{Document, ValueChange};
+use document::{Document, Problems, ValueChange};
 use kernel::Span;
-use scenario::{Assessment, Data, Judged, Trial};
+use scenario::{Assessment, Data, Judged};
 
 use super::cost::without_faults;
 use super::exposure::Exposure;
 use super::variations::{Range, shares, with_length};
 use super::{Cost, FailedRun, Failure, FixColumn, Origin, Shares};
-use crate::kit::bisect::bisect;
+use crate::kit::bisect::Bisection;
 use crate::kit::catalogue::Lengths;
+use crate::kit::lab::Lab;
 use crate::kit::outcome::stores_with_work;
-use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::protection::protections;
+use crate::kit::search::Work;
 use crate::kit::trial::{changed, scenario_with};
+use crate::kit::vary::Vary;
 
 /// The scenario without a fix.
 #[derive(Clone, Debug)]
@@ -43,6 +46,29 @@ pub(super) struct Subject {
 }
 
 impl Subject {
+    /// Returns the subject before any run. Without `vary`, the starts of its faults vary.
+    pub(super) fn new(document: &Document, vary: Option<&Vary>) -> Result<Self, Problems> {
+        let scenario = document.scenario()?;
+        let ranges = vary
+            .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
+        Ok(Self {
+            document: document.clone(),
+            scenario,
+            ranges,
+            is_chosen: vary.is_some(),
+            has_added_fault: false,
+            exposure: None,
+            exposed_in: None,
+            is_by_design: false,
+            protections: protections(document),
+            at_duration: None,
+            written: None,
+            without_faults: None,
+            served: 0,
+            cost: Cost::default(),
+        })
+    }
+
     /// Returns true if a program releases a lock.
     pub(super) fn releases(&self) -> bool {
         let mut releases = false;
@@ -145,35 +171,35 @@ pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
 }
 
 /// Finds a run with a failure: the scenario as written if it has it.
-pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> Step<Option<Goal>> {
+pub(super) async fn goal(lab: &Lab, subject: &Subject, failure: Failure) -> Option<Goal> {
     let is_behind_schedule = |run: Judged| failure == Failure::Stuck && run.is_stuck_with_missed_periods;
     if subject.written.is_some_and(|written| failure.is_in(written.assessment) || is_behind_schedule(written))
     {
-        return goal_of(runner, subject, failure, None);
+        return goal_of(lab, subject, failure, None).await;
     }
     let varied = subject.ranges.iter().find_map(|range| Some((range, *range.failing(failure, 1).first()?)));
-    goal_of(runner, subject, failure, varied)
+    goal_of(lab, subject, failure, varied).await
 }
 
 /// Finds another start of a fault after which the lock is never free again, if it is only stuck for a while as written.
-pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Option<Goal>> {
+pub(super) async fn endless_wait(lab: &Lab, subject: &Subject) -> Option<Goal> {
     let varied = subject.ranges.first().and_then(|range| Some((range, range.slowest()?)));
-    let Some((range, step)) = varied else { return Ok(None) };
-    let run = runner.settle(&|| scenario_with(&subject.document, &range.changes(step)))?;
+    let Some((range, step)) = varied else { return None };
+    let run = lab.settle(scenario_with(&subject.document, &range.changes(step))).await;
     if !run.is_some_and(|run| run.ends_idle && Failure::of(run.assessment) == Some(Failure::Stuck)) {
-        return Ok(None);
+        return None;
     }
-    goal_of(runner, subject, Failure::Stuck, varied)
+    goal_of(lab, subject, Failure::Stuck, varied).await
 }
 
 /// Returns the goal for a run with other faults than the document's.
-pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposure) -> Step<Option<Goal>> {
+pub(super) async fn exposed(lab: &Lab, subject: &Subject, exposure: &Exposure) -> Option<Goal> {
     let Exposure { failure, origin, deviation, changes, has_fault, .. } = exposure.clone();
-    let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
-    let Some(judged) = runner.settle(&|| document.scenario().ok())? else { return Ok(None) };
+    let Some(document) = changed(&subject.document, &changes) else { return None };
+    let Some(judged) = lab.settle(document.scenario().ok()).await else { return None };
     let run = FailedRun::example(failure, deviation, changes, judged, origin);
     let needs_protection = has_fault && failure == Failure::Damage;
-    Ok(Some(Goal {
+    Some(Goal {
         run,
         document,
         fault: None,
@@ -181,27 +207,27 @@ pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposur
         is_open_ended: needs_protection,
         outlasts_lease: outlasts_lease(&subject.scenario),
         needs_protection,
-    }))
+    })
 }
 
 /// Returns the goal for one value of a range, or else for the scenario as written.
-fn goal_of(
-    runner: &mut Runner,
+async fn goal_of(
+    lab: &Lab,
     subject: &Subject,
     failure: Failure,
     varied: Option<(&Range, Span)>,
-) -> Step<Option<Goal>> {
+) -> Option<Goal> {
     let written = if varied.is_none() { subject.written } else { None };
     let (deviation, changes) =
         varied.map(|(range, step)| (range.deviation(step), range.changes(step))).unwrap_or_default();
-    let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
-    let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
-    let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
+    let Some(document) = changed(&subject.document, &changes) else { return None };
+    let judged = if written.is_some() { written } else { lab.settle(document.scenario().ok()).await };
+    let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return None };
     let is_open_ended = subject.is_open_ended() || subject.has_added_fault;
     let mut run = FailedRun::example(failure, deviation, changes, judged, Origin::Remains);
     let mut decisive = None;
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
-        if let Some(tolerated) = tolerated(runner, &document, fault, failure)? {
+        if let Some(tolerated) = tolerated(lab, &document, fault, failure).await {
             (run.tolerated, decisive) =
                 ((!is_open_ended).then(|| (fault.clone(), tolerated)), Some(fault.clone()));
             break;
@@ -217,7 +243,7 @@ fn goal_of(
     let starts =
         |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
     let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
-    Ok(Some(Goal {
+    Some(Goal {
         run,
         document,
         fault: decisive,
@@ -225,7 +251,7 @@ fn goal_of(
         is_open_ended,
         outlasts_lease: outlasts_lease(&scenario),
         needs_protection: false,
-    }))
+    })
 }
 
 fn outlasts_lease(scenario: &Scenario) -> bool {
@@ -234,31 +260,21 @@ fn outlasts_lease(scenario: &Scenario) -> bool {
 }
 
 /// Returns the settled run of a scenario without its faults, and the number of stores that get work in it.
-pub(super) fn calm_run(
-    runner: &mut Runner,
-    scenario: &dyn Fn() -> Option<Scenario>,
-) -> Step<Option<(Judged, usize)>> {
-    let run_max = runner.run_max;
-    runner.ask(&|| {
-        let (run, facts) = Trial::with_budget(&without_faults(scenario()?), run_max).settle_with_facts();
-        Some(((run, stores_with_work(&facts).len()), Work::of_run(run.steps)))
-    })
+pub(super) async fn calm_run(lab: &Lab, scenario: Option<Scenario>) -> Option<(Judged, usize)> {
+    lab.settle_and_read(scenario.map(without_faults), |_, facts| stores_with_work(facts).len()).await
 }
 
 /// Returns the longest round length of a fault with which a run does not have its failure.
-fn tolerated(
-    runner: &mut Runner,
-    document: &Document,
-    fault: &Fault,
-    failure: Failure,
-) -> Step<Option<Span>> {
+async fn tolerated(lab: &Lab, document: &Document, fault: &Fault, failure: Failure) -> Option<Span> {
     let length = fault.span().unwrap_or_default().0;
     let unit = Span::from_millis(if length > Span::from_secs(5) { 1_000 } else { 100 });
-    let first = bisect((1, length.rounded_up_to(unit).div_floor(unit)), None, &mut |units, open| {
-        let run = runner.settled(&|| scenario_with(document, &[with_length(fault, unit.times(units))]))?;
-        Ok(run.map_or((true, open), |run| (failure.occurs_in(&run), (units, units))))
-    })?;
-    Ok((first > 1).then(|| unit.times(first - 1)))
+    let mut bisection = Bisection::new((1, length.rounded_up_to(unit).div_floor(unit)), None);
+    while let Some((units, open)) = bisection.next() {
+        let run = lab.settled(scenario_with(document, &[with_length(fault, unit.times(units))])).await;
+        bisection.note(run.map_or((true, open), |run| (failure.occurs_in(&run), (units, units))));
+    }
+    let first = bisection.first();
+    (first > 1).then(|| unit.times(first - 1))
 }
 
 /// Returns the numbers that measure the damage of a run.

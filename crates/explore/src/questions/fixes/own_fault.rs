@@ -18,9 +18,9 @@ use crate::kit::catalogue::{Lengths, outlasting};
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
+use crate::kit::lab::Lab;
 use crate::kit::new_fault::Form;
 use crate::kit::remedy_set::has_searched_duration;
-use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey, lengths_between_moments};
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed, scenario_with};
@@ -37,23 +37,21 @@ impl Fix {
 }
 
 /// Returns true if a run still has its failure when the decisive fault, or the only one, has another start.
-pub(super) fn fails_at_another_start(
-    runner: &mut Runner,
-    goal: &Goal,
-    fixed: &dyn Fn() -> Option<Document>,
-) -> Step<bool> {
-    let own = runner.survey(&|| {
-        let document = fixed()?;
-        let mut faults = document.scenario().ok()?.fault;
-        faults.retain(|fault| {
-            fault.enabled() && goal.fault.as_ref().is_none_or(|decisive| decisive.id() == fault.id())
-        });
-        let [only] = &faults[..] else { return None };
-        Survey::of_own_fault(&document, only)
-    })?;
-    let Some(survey) = own else { return Ok(false) };
-    let query = || at_other_starts(&survey, Sought::Failure(goal.run.failure), Budget::LIMIT);
-    Ok(runner.sweep(&survey, &query)?.found.is_some())
+pub(super) async fn fails_at_another_start(lab: &Lab, goal: &Goal, fixed: Option<Document>) -> bool {
+    let own = lab
+        .survey(|| {
+            let document = fixed?;
+            let mut faults = document.scenario().ok()?.fault;
+            faults.retain(|fault| {
+                fault.enabled() && goal.fault.as_ref().is_none_or(|decisive| decisive.id() == fault.id())
+            });
+            let [only] = &faults[..] else { return None };
+            Survey::of_own_fault(&document, only)
+        })
+        .await;
+    let Some(survey) = own else { return false };
+    let query = at_other_starts(&survey, Sought::Failure(goal.run.failure), Budget::LIMIT);
+    lab.sweep(&survey, query).await.found.is_some()
 }
 
 /// A fix in the run that it has repaired.
@@ -81,19 +79,14 @@ impl<'a> Repaired<'a> {
 
     /// Returns the cell for the scenario's own faults: each at all starts and sizes, while the others stay. Without a failure,
     /// its run has the larger faults.
-    pub(super) fn cell(
-        &self,
-        runner: &mut Runner,
-        this_run: &FixCell,
-        lock: Option<&OwnLock>,
-    ) -> Step<FixCell> {
+    pub(super) async fn cell(&self, lab: &Lab, this_run: &FixCell, lock: Option<&OwnLock>) -> FixCell {
         let is_decisive = |fault: &Fault| self.goal.fault.as_ref().is_some_and(|own| own.id() == fault.id());
         let mut faults: Vec<&Fault> = self.scenario.fault.iter().filter(|fault| fault.enabled()).collect();
         kernel::order::by_key(&mut faults, |fault| !is_decisive(fault));
         let (mut covered, mut is_known) =
             (Vec::new(), self.fix.shares.is_none_or(|shares| shares.unknown == 0.0));
         for fault in faults.iter().copied() {
-            let Some(survey) = runner.survey(&|| Survey::of_own_fault(&self.document, fault))? else {
+            let Some(survey) = lab.survey(|| Survey::of_own_fault(&self.document, fault)).await else {
                 is_known = false;
                 continue;
             };
@@ -102,13 +95,14 @@ impl<'a> Repaired<'a> {
                 let (sizes, budget) =
                     if is_least { (Sizes::Least, Budget::LIMIT) } else { (Sizes::All, Budget::FIRST_ROUND) };
                 let sought = Sought::Failure(self.goal.run.failure);
-                let record: Arc<Record> = runner
-                    .sweep(&survey, &|| Query { sizes, ..Query::new(vec![entry.clone()], sought, budget) })?;
+                let record: Arc<Record> = lab
+                    .sweep(&survey, Query { sizes, ..Query::new(vec![entry.clone()], sought, budget) })
+                    .await;
                 covered.push(Record::covered_by(&[&record], &survey.scenario));
                 if let Some(cell) =
-                    self.failed(runner, &Swept { fault, survey: &survey, record: &record, is_least }, lock)?
+                    self.failed(lab, &Swept { fault, survey: &survey, record: &record, is_least }, lock).await
                 {
-                    return Ok(FixCell { covered: Covered::together(&covered), ..cell });
+                    return FixCell { covered: Covered::together(&covered), ..cell };
                 }
                 is_known &= record.has_found_none();
             }
@@ -119,55 +113,52 @@ impl<'a> Repaired<'a> {
         };
         let mut cell = match self.fix.still_breaks.iter().find(is_varied) {
             Some(other_start) => FixCell::of_failed(other_start.clone()),
-            None => self.with_larger_faults(runner, &faults)?.unwrap_or_else(|| this_run.clone()),
+            None => self.with_larger_faults(lab, &faults).await.unwrap_or_else(|| this_run.clone()),
         };
         if !is_known {
             cell.result = cell.result.max(CellResult::Unknown);
         }
-        Ok(FixCell { covered: Covered::together(&covered), ..cell })
+        FixCell { covered: Covered::together(&covered), ..cell }
     }
 
     /// Returns the cell of the run in which all faults outlast the durations of the scenario; `None` if none has a size. If that
     /// holds, they also end together.
-    fn with_larger_faults(&self, runner: &mut Runner, faults: &[&Fault]) -> Step<Option<FixCell>> {
+    async fn with_larger_faults(&self, lab: &Lab, faults: &[&Fault]) -> Option<FixCell> {
         let lengths = Lengths::of(&self.scenario);
         let larger = |fault: &Fault| Some(with_size(fault, outlasting(size_of(fault)?, &lengths)));
         let (faults, changes): (Vec<&Fault>, Vec<_>) =
             faults.iter().filter_map(|fault| Some((*fault, larger(fault)?))).unzip();
         if faults.is_empty() {
-            return Ok(None);
+            return None;
         }
-        runner.lift_limit();
-        let judged = runner.settle(&|| scenario_with(&self.document, &changes))?;
+        lab.lift_budget();
+        let judged = lab.settle(scenario_with(&self.document, &changes)).await;
         let larger = judged.map(|judged| self.cell_of(resized(&faults, true), &changes, judged));
         if larger.as_ref().is_some_and(|cell| cell.result != CellResult::Fails) {
-            return Ok(self.ending_together(runner, &faults, &changes)?.or(larger));
+            return self.ending_together(lab, &faults, &changes).await.or(larger);
         }
-        Ok(larger)
+        larger
     }
 
     /// Ends several faults between the moments of the run in which they are `larger`: at one instant, and as far apart as they
     /// are written. Returns a cell that fails.
-    fn ending_together(
-        &self,
-        runner: &mut Runner,
-        faults: &[&Fault],
-        larger: &[ValueChange],
-    ) -> Step<Option<FixCell>> {
+    async fn ending_together(&self, lab: &Lab, faults: &[&Fault], larger: &[ValueChange]) -> Option<FixCell> {
         let start_of = |fault: &Fault| {
             if let (At::Instant(at), Some(_)) = (fault.at(), fault.span()) { Some(at.0) } else { None }
         };
         let timed: Vec<(&Fault, Span)> =
             faults.iter().filter_map(|fault| Some((*fault, start_of(fault)?))).collect();
         if timed.len() < 2 {
-            return Ok(None);
+            return None;
         }
         let last_start = timed.iter().map(|(_, at)| *at).max().unwrap_or_default();
-        let lengths = runner.ask(&|| {
-            let scenario = scenario_with(&self.document, larger)?;
-            let longest = scenario.fault.iter().filter_map(Fault::span).max()?.0;
-            Some(lengths_between_moments(Trial::new(&scenario), last_start, longest))
-        })?;
+        let lengths = lab
+            .ask(|| {
+                let scenario = scenario_with(&self.document, larger)?;
+                let longest = scenario.fault.iter().filter_map(Fault::span).max()?.0;
+                Some(lengths_between_moments(Trial::new(&scenario), last_start, longest))
+            })
+            .await;
         let written_end = |(fault, at): &(&Fault, Span)| *at + fault.span().map_or(Span::ZERO, Span::from);
         let first_end = timed.iter().map(written_end).min().unwrap_or_default();
         let have_one_end = timed.iter().all(|fault| written_end(fault) == first_end);
@@ -185,14 +176,14 @@ impl<'a> Repaired<'a> {
                 cases.push((resized(&faults, true), longer.collect()));
             }
             for (deviation, changes) in cases {
-                let judged = runner.settle(&|| scenario_with(&self.document, &changes))?;
+                let judged = lab.settle(scenario_with(&self.document, &changes)).await;
                 let cell = judged.map(|judged| self.cell_of(deviation, &changes, judged));
                 if cell.as_ref().is_some_and(|cell| cell.result == CellResult::Fails) {
-                    return Ok(cell);
+                    return cell;
                 }
             }
         }
-        Ok(None)
+        None
     }
 
     fn cell_of(&self, deviation: Deviation, changes: &[ValueChange], judged: Judged) -> FixCell {
@@ -200,24 +191,19 @@ impl<'a> Repaired<'a> {
     }
 
     /// Returns the cell for the run that a sweep has found, if the document with its fault confirms it.
-    fn failed(
-        &self,
-        runner: &mut Runner,
-        swept: &Swept<'_>,
-        lock: Option<&OwnLock>,
-    ) -> Step<Option<FixCell>> {
+    async fn failed(&self, lab: &Lab, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Option<FixCell> {
         let Swept { fault, survey, record, .. } = *swept;
-        let Some(hit) = &record.found else { return Ok(None) };
+        let Some(hit) = &record.found else { return None };
         let own = [survey.lengthening.clone(), changes_of(fault, hit)].concat();
         // A fault that was found is not dropped for lack of the run that confirms it.
-        runner.lift_limit();
-        let Some(judged) = runner.settle(&|| scenario_with(&self.document, &own))? else { return Ok(None) };
+        lab.lift_budget();
+        let Some(judged) = lab.settle(scenario_with(&self.document, &own)).await else { return None };
         let mut cell = self.cell_of(Deviation::AsWritten, &own, judged);
-        let Some(run) = &mut cell.failed else { return Ok(None) };
+        let Some(run) = &mut cell.failed else { return None };
         let varies_length = matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend);
         let length = if varies_length { hit.fault.length } else { None };
         let reach =
-            if run.failure == self.goal.run.failure { self.reach(runner, swept, lock)? } else { None };
+            if run.failure == self.goal.run.failure { self.reach(lab, swept, lock).await } else { None };
         run.deviation = match (length, hit.fault.size().zip(size_of(fault))) {
             (Some(length), _) => {
                 Deviation::Length { fault: Box::new(fault.clone()), length, is_least: reach.is_some() }
@@ -240,31 +226,31 @@ impl<'a> Repaired<'a> {
             };
             run.claim = claim.about(&self.goal.run.changes).shown_by(run.changes.clone());
         }
-        Ok(Some(FixCell { reach, deviation: run.deviation.clone(), ..cell }))
+        Some(FixCell { reach, deviation: run.deviation.clone(), ..cell })
     }
 
     /// Returns the longest length with which no start fails, if a round one near it also holds for such a fault of any worker.
-    fn reach(&self, runner: &mut Runner, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Step<Option<Reach>> {
+    async fn reach(&self, lab: &Lab, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Option<Reach> {
         let has_all_starts =
             swept.is_least && swept.record.rounds >= Budget::LIMIT.rounds && swept.record.is_complete();
         let failing = swept.record.found.as_ref().and_then(|hit| hit.fault.length);
         let Some(failing) = failing.filter(|failing| has_all_starts && *failing > SHORTEST) else {
-            return Ok(None);
+            return None;
         };
         let longest = span(steps(failing.saturating_sub(SHORTEST)));
         // The same kind of fault can fail a little sooner at another point, and much sooner in another process.
         for round in [longest, longest.scaled(97, 100)].map(rounded_down) {
             let holds = match lock {
                 Some(lock) if self.goal.run.failure == Failure::Damage => {
-                    lock.survives(runner, swept.fault.kind(), round)?
+                    lock.survives(lab, swept.fault.kind(), round).await
                 }
                 _ => true,
             };
             if holds {
-                return Ok(Some(Reach { length: longest, round }));
+                return Some(Reach { length: longest, round });
             }
         }
-        Ok(None)
+        None
     }
 }
 

@@ -9,8 +9,8 @@ use scenario::Data;
 use super::FixColumn;
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
+use crate::kit::lab::Lab;
 use crate::kit::mark::Mark;
-use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Budget, Query, Record, Sizes, Survey};
 use crate::kit::trial::change;
 use crate::kit::violation::Sought;
@@ -41,19 +41,19 @@ pub(crate) fn is_movable(fault: &Fault) -> bool {
 
 /// Searches a cell. `lock` is that of the document, and `pauses` are those of its workers, if known. Returns `None` if no
 /// run was made.
-pub(crate) fn search(
-    runner: &mut Runner,
+pub(crate) async fn search(
+    lab: &Lab,
     document: &Document,
     lock: Option<&OwnLock>,
     column: FixColumn,
     pauses: Option<&Arc<Record>>,
-) -> Step<Option<Shown>> {
+) -> Option<Shown> {
     match (column, lock) {
-        (FixColumn::OtherStarts, _) => other_starts(runner, document),
-        (FixColumn::Fault(fault), Some(lock)) => lock.under(runner, fault, pauses),
-        (FixColumn::OwnRetry, Some(lock)) => lock.under_own_retry(runner),
-        (FixColumn::Drift, Some(lock)) => lock.under_drift(runner),
-        (FixColumn::ThisRun | FixColumn::OwnFault, _) | (_, None) => Ok(None),
+        (FixColumn::OtherStarts, _) => other_starts(lab, document).await,
+        (FixColumn::Fault(fault), Some(lock)) => lock.under(lab, fault, pauses).await,
+        (FixColumn::OwnRetry, Some(lock)) => lock.under_own_retry(lab).await,
+        (FixColumn::Drift, Some(lock)) => lock.under_drift(lab).await,
+        (FixColumn::ThisRun | FixColumn::OwnFault, _) | (_, None) => None,
     }
 }
 
@@ -64,16 +64,16 @@ pub(crate) fn at_other_starts(survey: &Survey, sought: Sought, budget: Budget) -
 }
 
 /// Moves each fault of a document while the others stay, until a run has damage.
-fn other_starts(runner: &mut Runner, document: &Document) -> Step<Option<Shown>> {
+async fn other_starts(lab: &Lab, document: &Document) -> Option<Shown> {
     let faults = document.scenario().map(|scenario| scenario.fault).unwrap_or_default();
     let (mut worst, mut covered, mut is_known): (Option<Shown>, Vec<Covered>, bool) =
         (None, Vec::new(), true);
     for fault in faults.iter().filter(|fault| is_movable(fault)) {
-        let Some(survey) = runner.survey(&|| Survey::of_own_fault(document, fault))? else {
+        let Some(survey) = lab.survey(|| Survey::of_own_fault(document, fault)).await else {
             is_known = false;
             continue;
         };
-        let record = runner.sweep(&survey, &|| at_other_starts(&survey, Sought::Damage, Budget::LIMIT))?;
+        let record = lab.sweep(&survey, at_other_starts(&survey, Sought::Damage, Budget::LIMIT)).await;
         covered.push(Record::covered_by(&[&record], &survey.scenario));
         is_known &= record.has_found_none();
         // The scenario's own fault is to blame also if it only makes a holder repeat its write.
@@ -110,10 +110,10 @@ fn other_starts(runner: &mut Runner, document: &Document) -> Step<Option<Shown>>
             break;
         }
     }
-    let Some(mut worst) = worst else { return Ok(None) };
+    let Some(mut worst) = worst else { return None };
     worst.covered = Covered::together(&covered).unwrap_or_default();
     if !is_known && worst.mark != Mark::Damage {
         (worst.mark, worst.data) = (Mark::Unknown, Data::Open);
     }
-    Ok(Some(worst))
+    Some(worst)
 }

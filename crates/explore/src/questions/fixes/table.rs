@@ -11,9 +11,10 @@ use super::{FailedRun, Failure, Origin, Purpose};
 use crate::kit::claim::{AddedFault, Claim, Scope, Varied};
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
+use crate::kit::lab::Lab;
 use crate::kit::mark::Mark;
-use crate::kit::runner::{Runner, Step};
-use crate::kit::shown_run::{lasting_until, wait_after_work};
+use crate::kit::shown_run::lasting_until;
+use crate::kit::wait_after_work::wait_after_work;
 use crate::questions::locks::{LockFault, Shown};
 
 /// The remedies of a [`FixSearch`](super::FixSearch) against faults. That of [`FixSearch::table`](super::FixSearch::table)
@@ -271,12 +272,7 @@ impl FixCell {
     }
 
     /// Ends a run with the holder's work, if a longer one would look stuck although the cell is not about that.
-    pub(super) fn end_with_work(
-        &mut self,
-        runner: &mut Runner,
-        subject: &Subject,
-        remedy: &[ValueChange],
-    ) -> Step<()> {
+    pub(super) async fn end_with_work(&mut self, lab: &Lab, subject: &Subject, remedy: &[ValueChange]) {
         if let Some(judged) = self.judged
             && !self.mark().stops_work()
             && !judged.ends_idle
@@ -287,10 +283,9 @@ impl FixCell {
                 let changes = cell.finished(remedy, &subject.scenario).changes?;
                 Self::run(&subject.document, &changes)?.scenario().ok()
             };
-            let wait = wait_after_work(runner, &ending_at, judged.longest_idle)?;
+            let wait = wait_after_work(lab, &ending_at, judged.longest_idle).await;
             self.end_of_work = wait.filter(|wait| !wait.has_harm).map(|wait| wait.from);
         }
-        Ok(())
     }
 
     /// Adds the changes of the remedy, and lets the run last until it has its result.

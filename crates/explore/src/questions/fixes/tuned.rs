@@ -7,20 +7,21 @@ use kernel::Span;
 
 use super::candidate::Candidate;
 use super::goal::Goal;
+use crate::kit::lab::Lab;
 use crate::kit::outcome::Failure;
-use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::search::Work;
 use crate::kit::trial::changed;
 use crate::questions::tolerances::Figure;
 use crate::questions::tune::{Goals, Settings, settings_with_runs};
 
 /// Returns the durations to try for a candidate. If it is meant to survive a fault, they begin with the
 /// shortest one that does so in every phase.
-pub(super) fn durations(
-    runner: &mut Runner,
+pub(super) async fn durations(
+    lab: &Lab,
     goal: &Goal,
     candidate: &Candidate,
     round: &[Option<Span>],
-) -> Step<Vec<Option<Span>>> {
+) -> Vec<Option<Span>> {
     let is_deadline = match candidate.kinds[..] {
         _ if candidate.of_lint.is_some()
             || goal.run.failure == Failure::Damage
@@ -32,9 +33,9 @@ pub(super) fn durations(
         [RemedyKind::LongerLease] => Some(false),
         _ => None,
     };
-    let (Some(is_deadline), Some(fault)) = (is_deadline, &goal.fault) else { return Ok(round.to_vec()) };
-    let tuned = runner
-        .ask(&|| {
+    let (Some(is_deadline), Some(fault)) = (is_deadline, &goal.fault) else { return round.to_vec() };
+    let tuned = lab
+        .ask(|| {
             let now = survival_setting(&Settings::of(&goal.document).ok()?)
                 .filter(|(kind, _)| *kind == is_deadline)?
                 .1;
@@ -45,10 +46,11 @@ pub(super) fn durations(
             let tuned = tuned.as_ref().and_then(survival_setting).map(|(_, tuned)| tuned);
             // The runs of `tune` are counted, but have their own budget.
             Some((tuned.filter(|tuned| *tuned > now), Work { runs, steps: 0 }))
-        })?
+        })
+        .await
         .flatten();
     let longer = round.iter().copied().filter(|duration| tuned.is_none() || *duration > tuned);
-    Ok(tuned.map(Some).into_iter().chain(longer).collect())
+    tuned.map(Some).into_iter().chain(longer).collect()
 }
 
 /// Returns the setting that decides how long a holder survives: true with the renew deadline, or false with the

@@ -11,9 +11,10 @@ use super::goal::Subject;
 use super::{FailedRun, Failure, Fix, Origin, Shares};
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::deviation::Deviation;
+use crate::kit::lab::Lab;
 use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
-use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::search::Work;
 use crate::kit::shown_run::lasting_for_start;
 use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span};
@@ -216,71 +217,69 @@ pub(super) fn harm(shares: Option<Shares>, written: &scenario::Judged) -> f64 {
 
 /// Returns a fix with its outcome for the varied values. If it removes the failure `removed` from the first run, a varied
 /// one that has it or damage is among its limits.
-pub(super) fn varied(
-    runner: &mut Runner,
+pub(super) async fn varied(
+    lab: &Lab,
     subject: &Subject,
     failure: Failure,
     removed: Option<Failure>,
     fix: &Fix,
-) -> Step<Fix> {
+) -> Fix {
     let mut strips = Vec::new();
     for (index, range) in subject.ranges.iter().enumerate() {
         let is_replaced =
             fix.sort() == Sort::Operation || fix.changes.iter().any(|change| change.path == *range.vary.path);
-        let search = || {
-            if is_replaced {
-                return None;
-            }
-            range.search(&remedied(&subject.document, &fix.changes)?, range.failing(failure, 12))
-        };
+        let fixed = if is_replaced { None } else { remedied(&subject.document, &fix.changes) };
+        let search = fixed.and_then(|fixed| range.search(&fixed, range.failing(failure, 12)));
         let most = Work {
-            steps: runner.share((subject.ranges.len() - index) as u64).steps,
+            steps: lab.share((subject.ranges.len() - index) as u64).steps,
             ..subject.runs_per_range(true)
         };
-        strips.push(runner.within(most, |runner| runner.strip(&search, |_| false))?);
+        strips.push(lab.strip(search, most, |_| false).await);
     }
-    let Some(shares) = shares(&strips) else { return Ok(fix.clone()) };
+    let Some(shares) = shares(&strips) else { return fix.clone() };
     let examined = subject.ranges.iter().zip(&strips).filter(|_| shares.is_free_of(failure));
     let claims = examined.filter_map(|(range, strip)| Some(range.claim(strip.as_ref()?, failure))).collect();
     let harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
     let mut fix = Fix { shares: Some(shares), proven: shares.proven, harm, claims, ..fix.clone() };
     if let Some(removed) = removed {
-        let mut limit = failing_start(runner, subject, &fix, removed, &strips)?;
+        let mut limit = failing_start(lab, subject, &fix, removed, &strips).await;
         if limit.is_none() && removed != Failure::Damage {
-            limit = failing_start(runner, subject, &fix, Failure::Damage, &strips)?;
+            limit = failing_start(lab, subject, &fix, Failure::Damage, &strips).await;
         }
         fix.still_breaks.extend(limit);
     }
-    Ok(fix)
+    fix
 }
 
 /// Returns a varied run that still fails with a fix, other than by a holder's repeated write.
-fn failing_start(
-    runner: &mut Runner,
+async fn failing_start(
+    lab: &Lab,
     subject: &Subject,
     fix: &Fix,
     failure: Failure,
     strips: &[Option<Arc<Strip>>],
-) -> Step<Option<FailedRun>> {
+) -> Option<FailedRun> {
     // A start that was found is not dropped for lack of the run that confirms it.
-    runner.lift_limit();
+    lab.lift_budget();
     for (range, strip) in subject.ranges.iter().zip(strips) {
         let mut intervals = strip.iter().flat_map(|strip| strip.intervals());
         let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, failure)) else {
             continue;
         };
         let (deviation, changes) = (range.deviation(harmful.middle()), range.changes(harmful.middle()));
-        let run = runner.ask(&|| {
-            let run =
-                Sought::Damage.settle(&scenario_with(&remedied(&subject.document, &fix.changes)?, &changes)?);
-            Some((run, Work::of_run(run.0.steps)))
-        })?;
+        let run = lab
+            .ask(|| {
+                let run = Sought::Damage
+                    .settle(&scenario_with(&remedied(&subject.document, &fix.changes)?, &changes)?);
+                Some((run, Work::of_run(run.0.steps)))
+            })
+            .await;
         if let Some((judged, violation)) = run
             && failure.occurs_in(&judged)
             && (failure != Failure::Damage || violation == Some(Violation::Unsafe))
         {
-            return Ok(Some(FailedRun::example(failure, deviation, changes, judged, Origin::Remains)));
+            return Some(FailedRun::example(failure, deviation, changes, judged, Origin::Remains));
         }
     }
-    Ok(None)
+    None
 }

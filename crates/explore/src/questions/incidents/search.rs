@@ -13,7 +13,7 @@ use crate::questions::incidents::FaultLengths;
 use crate::questions::longest_safe::LongestSafeSearch;
 
 /// Search for the [`HarmfulTime`] of a fault, which can be interrupted at any time.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct HarmfulTimeSearch {
     fault: TimedFault,
     starts: Vary,
@@ -29,7 +29,7 @@ pub struct HarmfulTimeSearch {
 }
 
 /// Source of the lengths to examine.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 enum Source {
     Given(FaultLengths),
     /// Lengths from the shortest harmful one on, and whether that is known.

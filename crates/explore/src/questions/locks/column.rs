@@ -9,8 +9,9 @@ use scenario::{Data, Trial};
 use super::{LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Lengths, Role};
 use crate::kit::covered::Covered;
+use crate::kit::lab::Lab;
 use crate::kit::new_fault::Form;
-use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::search::Work;
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
 use crate::kit::violation::{Harm, Sought, has_repeat};
 
@@ -31,18 +32,18 @@ fn pauses_worker(entry: &Entry) -> bool {
 }
 
 /// Sweeps the first part of the column for pauses. It decides whether a check at a store makes an incident harmless.
-pub(super) fn pauses_of_workers(
-    runner: &mut Runner,
+pub(super) async fn pauses_of_workers(
+    lab: &Lab,
     row: &LockRow,
     survey: &Arc<Survey>,
     sought: Sought,
-) -> Step<Arc<Record>> {
-    let faults = || LockFault::Pause.faults(survey, row.is_own()).into_iter().filter(pauses_worker).collect();
-    runner.sweep(survey, &|| Query::new(faults(), sought, Budget::FIRST_ROUND))
+) -> Arc<Record> {
+    let faults = LockFault::Pause.faults(survey, row.is_own()).into_iter().filter(pauses_worker).collect();
+    lab.sweep(survey, Query::new(faults, sought, Budget::FIRST_ROUND)).await
 }
 
 /// Keeps a store's answer from a worker until it sends its write again, until that does damage.
-pub(super) fn own_retries(runner: &mut Runner, survey: &Arc<Survey>) -> Step<Arc<Record>> {
+pub(super) async fn own_retries(lab: &Lab, survey: &Arc<Survey>) -> Arc<Record> {
     let delays_answer = |entry: &Entry| {
         matches!(
             (entry.role, entry.fault.form),
@@ -50,12 +51,10 @@ pub(super) fn own_retries(runner: &mut Runner, survey: &Arc<Survey>) -> Step<Arc
                 | (_, Form::LateMessage("stores", _))
         )
     };
-    runner.sweep(survey, &|| {
-        let mut faults = survey.chosen(&delays_answer);
-        // A slow store is the usual cause.
-        kernel::order::by_key(&mut faults, |entry| entry.role != Role::Store);
-        Query::new(faults, Sought::OwnRetry, Budget::FIRST_ROUND)
-    })
+    let mut faults = survey.chosen(&delays_answer);
+    // A slow store is the usual cause.
+    kernel::order::by_key(&mut faults, |entry| entry.role != Role::Store);
+    lab.sweep(survey, Query::new(faults, Sought::OwnRetry, Budget::FIRST_ROUND)).await
 }
 
 /// The records of a column's sweeps.
@@ -73,43 +72,45 @@ pub(super) struct Column {
 
 impl Column {
     /// Sweeps the faults of a column until a run is a sought one. `pauses` is the result of [`pauses_of_workers`], if known.
-    pub(super) fn search(
-        runner: &mut Runner,
+    pub(super) async fn search(
+        lab: &Lab,
         (row, survey): (&LockRow, &Arc<Survey>),
         fault: LockFault,
         sought: Sought,
         pauses: Option<&Arc<Record>>,
-    ) -> Step<Self> {
+    ) -> Self {
         let mut records = Vec::new();
         if fault == LockFault::Pause {
-            records.push(pauses.cloned().map_or_else(|| pauses_of_workers(runner, row, survey, sought), Ok)?);
+            records.push(match pauses {
+                Some(pauses) => Arc::clone(pauses),
+                None => pauses_of_workers(lab, row, survey, sought).await,
+            });
         }
         if records.iter().all(|record| record.found.is_none()) {
-            let others =
-                || fault.faults(survey, row.is_own()).into_iter().filter(|entry| !pauses_worker(entry));
-            records
-                .push(runner.sweep(survey, &|| Query::new(others().collect(), sought, Budget::FIRST_ROUND))?);
+            let mut others = fault.faults(survey, row.is_own());
+            others.retain(|entry| !pauses_worker(entry));
+            records.push(lab.sweep(survey, Query::new(others, sought, Budget::FIRST_ROUND)).await);
         }
-        Self::of(runner, survey, &records)
+        Self::of(lab, survey, &records).await
     }
 
-    pub(super) fn of(runner: &mut Runner, survey: &Survey, records: &[Arc<Record>]) -> Step<Self> {
+    pub(super) async fn of(lab: &Lab, survey: &Survey, records: &[Arc<Record>]) -> Self {
         let records: Vec<&Record> = records.iter().map(|record| &**record).collect();
         let least_available = records.iter().filter_map(|record| record.least_available.as_ref());
         let stopped = records.iter().rev().filter_map(|record| record.stopped.as_ref());
         let candidates = records.iter().rev().filter_map(|record| record.worst.as_ref());
         let mut worst = candidates.max_by_key(|hit| hit.rank(&survey.scenario)).cloned();
         if let Some(worst) = &mut worst {
-            shorten(runner, survey, worst)?;
+            shorten(lab, survey, worst).await;
         }
-        Ok(Self {
+        Self {
             worst,
             repeat: records.iter().find_map(|record| record.repeat.clone()),
             least_available: least_available.max_by_key(|hit| hit.unavailability()).cloned(),
             stopped: stopped.max_by_key(|hit| hit.work(false)).cloned(),
             covered: Record::covered_by(&records, &survey.scenario),
             has_found_none: records.iter().all(|record| record.has_found_none()),
-        })
+        }
     }
 
     /// Returns the result for the data. Without damage, it is open unless its sweeps have found none.
@@ -124,21 +125,23 @@ impl Column {
 }
 
 /// Gives a run the usual length of a fault, if that shows the same. The longest one outlasts the whole scenario.
-pub(super) fn shorten(runner: &mut Runner, survey: &Survey, hit: &mut Hit) -> Step<()> {
+pub(super) async fn shorten(lab: &Lab, survey: &Survey, hit: &mut Hit) {
     let usual: Span = survey.lengths.long;
     if !hit.fault.has_ends() || hit.fault.size() <= Some(usual) {
-        return Ok(());
+        return;
     }
-    let shorter = runner.ask(&|| {
-        let fault = hit.fault.resized(usual);
-        let scenario = fault.alone_in(&survey.calm, hit.at)?.0.scenario().ok()?;
-        let (judged, facts) = Trial::new(&scenario).settle_with_facts();
-        let harm = Harm::of(&judged, &scenario.lock);
-        Some((
-            Hit { fault, judged, harm, has_repeat: has_repeat(&facts), ..hit.clone() },
-            Work::of_run(judged.steps),
-        ))
-    })?;
+    let shorter = lab
+        .ask(|| {
+            let fault = hit.fault.resized(usual);
+            let scenario = fault.alone_in(&survey.calm, hit.at)?.0.scenario().ok()?;
+            let (judged, facts) = Trial::new(&scenario).settle_with_facts();
+            let harm = Harm::of(&judged, &scenario.lock);
+            Some((
+                Hit { fault, judged, harm, has_repeat: has_repeat(&facts), ..hit.clone() },
+                Work::of_run(judged.steps),
+            ))
+        })
+        .await;
     let shows = |hit: &Hit| {
         let assessment = hit.judged.assessment;
         (hit.badness(&survey.scenario), assessment.is_unsafe, assessment.unsettled.is_some())
@@ -146,5 +149,4 @@ pub(super) fn shorten(runner: &mut Runner, survey: &Survey, hit: &mut Hit) -> St
     if let Some(shorter) = shorter.filter(|shorter| shows(shorter) == shows(hit)) {
         *hit = shorter;
     }
-    Ok(())
 }

@@ -15,9 +15,9 @@ use crate::kit::catalogue::Entry;
 use crate::kit::claim::Claim;
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
+use crate::kit::lab::Lab;
 use crate::kit::mark::Mark;
 use crate::kit::new_fault::Form;
-use crate::kit::runner::{Runner, Step};
 use crate::kit::sweep::{Budget, Hit, Query, Record, Survey};
 use crate::kit::trial::changed;
 use crate::kit::violation::{Harm, Sought};
@@ -95,55 +95,55 @@ impl OwnLock {
     }
 
     /// Searches the pauses of the workers, with which the column for pauses begins.
-    pub(crate) fn under_pauses_of_workers(&self, runner: &mut Runner) -> Step<Arc<Record>> {
-        pauses_of_workers(runner, &self.row, &self.survey, Sought::Damage)
+    pub(crate) async fn under_pauses_of_workers(&self, lab: &Lab) -> Arc<Record> {
+        pauses_of_workers(lab, &self.row, &self.survey, Sought::Damage).await
     }
 
     /// Searches a column of the table of locks until a run has damage. `pauses` are those of the workers, if known.
-    pub(crate) fn under(
+    pub(crate) async fn under(
         &self,
-        runner: &mut Runner,
+        lab: &Lab,
         fault: LockFault,
         pauses: Option<&Arc<Record>>,
-    ) -> Step<Option<Shown>> {
+    ) -> Option<Shown> {
         let Self { row, survey, .. } = self;
-        let column = Column::search(runner, (row, survey), fault, Sought::Damage, pauses)?;
-        let Some(mut shown) = self.of_column(&column) else { return Ok(None) };
+        let column = Column::search(lab, (row, survey), fault, Sought::Damage, pauses).await;
+        let Some(mut shown) = self.of_column(&column) else { return None };
         let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
         shown.claims = claims.into_iter().map(|claim| claim.about(&self.rival)).collect();
         if matches!(shown.mark, Mark::Damage | Mark::NotDone) {
-            return Ok(Some(shown));
+            return Some(shown);
         }
-        Ok(Some(match self.stopped_work(runner, fault, &column)? {
+        Some(match self.stopped_work(lab, fault, &column).await {
             Some(work) if work.mark > shown.mark => Shown { data: shown.data, claims: shown.claims, ..work },
             work => Shown { work: work.map(Box::new), ..shown },
-        }))
+        })
     }
 
     /// Returns the worst run in which a fault of a column stops the work. Of equal ones, that with the usual fault is preferred.
-    fn stopped_work(&self, runner: &mut Runner, fault: LockFault, column: &Column) -> Step<Option<Shown>> {
+    async fn stopped_work(&self, lab: &Lab, fault: LockFault, column: &Column) -> Option<Shown> {
         let has_goal = self.row.has_takeover_goal(fault);
         let stops_work = |hit: &Hit| hit.work(has_goal).stops_work();
         let mut usual = None;
         // The longest faults of the column can stop the work by their length alone.
         if column.least_available.iter().any(stops_work) {
-            usual = idle_times(runner, &self.row, &self.survey, fault)?.least_available.clone();
+            usual = idle_times(lab, &self.row, &self.survey, fault).await.least_available.clone();
         }
         let usual = usual.filter(|hit| stops_work(hit) && !hit.judged.assessment.is_unsafe);
         let worst = column.stopped.iter().chain(&usual).max_by_key(|hit| hit.work(has_goal));
-        Ok(worst.map(|hit| Shown {
+        worst.map(|hit| Shown {
             mark: hit.work(has_goal),
             is_unusual: usual.as_ref().is_none_or(|usual| usual.work(has_goal) < hit.work(has_goal)),
             ..self.shown(hit, column.covered.clone())
-        }))
+        })
     }
 
     /// Searches the drifts of all clocks until a run has damage.
-    pub(crate) fn under_drift(&self, runner: &mut Runner) -> Step<Option<Shown>> {
+    pub(crate) async fn under_drift(&self, lab: &Lab) -> Option<Shown> {
         let survey = &self.survey;
-        let drifts = || survey.chosen(&|entry| matches!(entry.fault.form, Form::Drift(_)));
-        let record = runner.sweep(survey, &|| Query::new(drifts(), Sought::Damage, Budget::FIRST_ROUND))?;
-        Ok(self.of_column(&Column::of(runner, survey, &[record])?))
+        let drifts = survey.chosen(&|entry| matches!(entry.fault.form, Form::Drift(_)));
+        let record = lab.sweep(survey, Query::new(drifts, Sought::Damage, Budget::FIRST_ROUND)).await;
+        self.of_column(&Column::of(lab, survey, &[record]).await)
     }
 
     fn of_column(&self, column: &Column) -> Option<Shown> {
@@ -162,31 +162,30 @@ impl OwnLock {
 
     /// Keeps a store's answer from a worker until it sends its write again. Returns a run in which that does damage, or else
     /// the worst other one.
-    pub(crate) fn under_own_retry(&self, runner: &mut Runner) -> Step<Option<Shown>> {
+    pub(crate) async fn under_own_retry(&self, lab: &Lab) -> Option<Shown> {
         let survey = &self.survey;
-        let record = own_retries(runner, survey)?;
-        let Some(mut hit) = record.found.clone().or_else(|| record.worst.clone()) else { return Ok(None) };
-        shorten(runner, survey, &mut hit)?;
+        let record = own_retries(lab, survey).await;
+        let Some(mut hit) = record.found.clone().or_else(|| record.worst.clone()) else { return None };
+        shorten(lab, survey, &mut hit).await;
         let shown = self.shown(&hit, Record::covered_by(&[&record], &survey.scenario));
-        Ok(Some(match &record.found {
+        Some(match &record.found {
             Some(_) => Shown { mark: Mark::Damage, is_own_retry: true, ..shown },
             None if record.has_found_none() || hit.judged.assessment.is_unsafe => shown,
             None => Shown { mark: Mark::Unknown, data: Data::Open, ..shown },
-        }))
+        })
     }
 
     /// Returns true if no pause or partition of a worker does damage up to this length. Other kinds are not tried.
-    pub(crate) fn survives(&self, runner: &mut Runner, kind: FaultKind, length: Span) -> Step<bool> {
+    pub(crate) async fn survives(&self, lab: &Lab, kind: FaultKind, length: Span) -> bool {
         let is_chosen = |entry: &Entry| {
             let form = entry.fault.form;
             entry.role.is_worker()
                 && form.kind() == kind
                 && matches!(form, Form::Pause | Form::PauseBeforeSend | Form::CUT_OFF)
         };
-        let faults =
-            || self.survey.chosen(&is_chosen).into_iter().map(|entry| entry.at_most(length)).collect();
-        let record = runner.sweep(&self.survey, &|| Query::new(faults(), Sought::Damage, Budget::LIMIT))?;
-        Ok(record.is_complete() && record.found.is_none())
+        let faults = self.survey.chosen(&is_chosen).into_iter().map(|entry| entry.at_most(length)).collect();
+        let record = lab.sweep(&self.survey, Query::new(faults, Sought::Damage, Budget::LIMIT)).await;
+        record.is_complete() && record.found.is_none()
     }
 
     /// Returns a run whose mark has only its damage, and a job that is never done.

@@ -11,45 +11,47 @@ use super::found::{Badness, Found, Sample, rounded_up};
 use super::{Cell, LockFault, LockRow};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::cover::Steps;
+use crate::kit::lab::{Lab, Shared, Task};
 use crate::kit::own_retry::OwnRetry;
-use crate::kit::runner::{Runner, Step, Task, Work};
-use crate::kit::search::Search;
-use crate::kit::shown_run::{WaitAfterWork, wait_after_work};
+use crate::kit::search::{Search, Work};
 use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey};
 use crate::kit::timed_fault::steps;
 use crate::kit::violation::{Harm, Sought};
+use crate::kit::wait_after_work::{WaitAfterWork, wait_after_work};
 
 /// Search for a [`Cell`], which can be interrupted after any run.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct CellSearch {
     row: Arc<LockRow>,
     fault: LockFault,
-    task: Task<Option<Found>>,
+    task: Task,
+    found: Shared<Option<Found>>,
 }
 
 impl CellSearch {
     pub(super) fn new(row: &LockRow, fault: LockFault) -> Self {
         let row = Arc::new(row.clone());
-        let searched = Arc::clone(&row);
-        let body = move |runner: &mut Runner, found: &mut Option<Found>| {
-            *found = if fault == LockFault::Failover {
+        let found = Shared::default();
+        let (searched, result) = (Arc::clone(&row), found.clone());
+        let mut task = Task::new(Work::ANY, |lab| async move {
+            result.set(if fault == LockFault::Failover {
                 let [one, all] = LockFault::OF_SERVERS;
-                let (one, all) = (search(runner, &searched, one)?, search(runner, &searched, all)?);
+                let (one, all) = (search(&lab, &searched, one).await, search(&lab, &searched, all).await);
                 one.zip(all).map(|(one, all)| one.join(all))
             } else {
-                search(runner, &searched, fault)?
-            };
-            Ok(())
-        };
-        let mut task = Task::new(Work::steps(u64::MAX), None, Arc::new(body));
-        task.is_over = row.problem.is_some();
-        Self { row, fault, task }
+                search(&lab, &searched, fault).await
+            });
+        });
+        if row.problem.is_some() {
+            task.cancel();
+        }
+        Self { row, fault, task, found }
     }
 
     /// Quadruples the budget this number of times, for a cell that is [unknown](crate::Mark::Unknown) with the usual one.
     #[must_use]
-    pub const fn extended(mut self, times: u32) -> Self {
-        self.task.runner.extensions = times;
+    pub fn extended(self, times: u32) -> Self {
+        self.task.lab.account.lock().limits.extensions = times;
         self
     }
 
@@ -61,30 +63,30 @@ impl CellSearch {
     /// Returns the cell. `None` until the search is over, and if the lock has a [problem](LockRow::problem) or is
     /// not granted even without a fault.
     pub fn result(&self) -> Option<Cell> {
-        Cell::new(&self.row, self.fault, self.task.found.clone()?)
+        Cell::new(&self.row, self.fault, self.found.get()?)
     }
 
     /// Returns the result of a search that is over as JSON, for [`CellSearch::restore`].
     pub fn save(&self) -> Value {
-        self.task.found.as_ref().map_or(Value::Null, Found::save)
+        self.found.lock().as_ref().map_or(Value::Null, Found::save)
     }
 
     /// Ends the search with the result that a search of the same cell has saved. Returns `None` if that is invalid.
     pub fn restore(&mut self, state: &Value) -> Option<()> {
-        self.task.found = if state.is_null() { None } else { Some(Found::restore(state)?) };
-        self.task.is_over = true;
+        self.found.set(if state.is_null() { None } else { Some(Found::restore(state)?) });
+        self.task.cancel();
         Some(())
     }
 }
 
-fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<Found>> {
-    let Some(survey) = runner.survey(&|| survey(row))? else { return Ok(None) };
+async fn search(lab: &Lab, row: &LockRow, fault: LockFault) -> Option<Found> {
+    let Some(survey) = lab.survey(|| survey(row)).await else { return None };
     let starts = claimed_starts(&survey, fault);
-    let idle = idle_times(runner, row, &survey, fault)?;
+    let idle = idle_times(lab, row, &survey, fault).await;
     let (Some(idlest), Some(least_available)) = (&idle.idlest, &idle.least_available) else {
-        return Ok(None);
+        return None;
     };
-    let column = Column::search(runner, (row, &survey), fault, Sought::WorstHarm, None)?;
+    let column = Column::search(lab, (row, &survey), fault, Sought::WorstHarm, None).await;
     let badness = |hit: &Hit| hit.badness(&survey.scenario);
     // Of equally harmless runs, the one that costs the most availability shows most.
     let mut worst = match &column.worst {
@@ -97,8 +99,9 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     let is_common = |entry: &Entry| entry.fault.resized(SHORTEST) == worst.fault.resized(SHORTEST);
     if badness(&worst) > badness(least_available) && !fault.common(&survey).iter().any(is_common) {
         // The rows are easier to compare if the column's own fault does the same.
-        let common = runner
-            .sweep(&survey, &|| Query::new(fault.common(&survey), Sought::WorstHarm, Budget::FIRST_ROUND))?;
+        let common = lab
+            .sweep(&survey, Query::new(fault.common(&survey), Sought::WorstHarm, Budget::FIRST_ROUND))
+            .await;
         match common.worst.as_ref().filter(|common| badness(common) >= badness(&worst)) {
             Some(common) => worst = common.clone(),
             None => is_other_fault = true,
@@ -115,11 +118,13 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     }
     let mut repeat = column.repeat.clone();
     if let Some(document) = row.with_retries.as_ref().filter(|_| fault == LockFault::Pause)
-        && let Some(retrying) = runner
-            .survey(&|| super::column::survey(&LockRow { document: document.clone(), ..row.clone() }))?
+        && let Some(retrying) =
+            lab.survey(|| super::column::survey(&LockRow { document: document.clone(), ..row.clone() })).await
     {
-        repeat = own_retries(runner, &retrying)?.found.clone();
-        repeat.iter_mut().try_for_each(|hit| shorten(runner, &retrying, hit))?;
+        repeat = own_retries(lab, &retrying).await.found.clone();
+        if let Some(hit) = &mut repeat {
+            shorten(lab, &retrying, hit).await;
+        }
     }
     let sample = |hit: &Hit| Sample {
         fault: hit.fault.clone(),
@@ -148,22 +153,26 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
         found.worst.badness.data = column.data(&survey);
     }
     if row.is_own() {
-        end_with_work(runner, row, &mut found)?;
+        end_with_work(lab, row, &mut found).await;
     }
-    Ok(Some(found))
+    Some(found)
 }
 
 /// Sweeps the column's own faults for their effect on the work.
-pub(super) fn idle_times(
-    runner: &mut Runner,
+pub(super) async fn idle_times(
+    lab: &Lab,
     row: &LockRow,
     survey: &Arc<Survey>,
     fault: LockFault,
-) -> Step<Arc<Record>> {
-    runner.sweep(survey, &|| Query {
-        sizes: Sizes::Longest,
-        ..Query::new(idle_faults(row, survey, fault), Sought::LongestIdle, Budget::LIMIT)
-    })
+) -> Arc<Record> {
+    lab.sweep(
+        survey,
+        Query {
+            sizes: Sizes::Longest,
+            ..Query::new(idle_faults(row, survey, fault), Sought::LongestIdle, Budget::LIMIT)
+        },
+    )
+    .await
 }
 
 /// Returns the faults for which a cell has the idle time: the column's own, with their usual size, during the first hold. Workers
@@ -206,23 +215,22 @@ pub(super) fn claimed_starts(survey: &Survey, fault: LockFault) -> Steps {
     (from, steps(until).saturating_sub(1).max(from))
 }
 
-fn wait_in(runner: &mut Runner, row: &LockRow, sample: &Sample) -> Step<Option<WaitAfterWork>> {
+async fn wait_in(lab: &Lab, row: &LockRow, sample: &Sample) -> Option<WaitAfterWork> {
     let ending_at = |end: Option<Span>| {
         let sample = Sample { end: end.map_or(sample.end, steps), ..sample.clone() };
         document_of(row, &sample)?.scenario().ok()
     };
-    wait_after_work(runner, &ending_at, sample.badness.idle.length)
+    wait_after_work(lab, &ending_at, sample.badness.idle.length).await
 }
 
 /// Ends the runs of a cell with the holder's work, if longer ones would look stuck. The worst run must still show its harm.
-fn end_with_work(runner: &mut Runner, row: &LockRow, found: &mut Found) -> Step<()> {
-    match wait_in(runner, row, &found.worst)? {
+async fn end_with_work(lab: &Lab, row: &LockRow, found: &mut Found) {
+    match wait_in(lab, row, &found.worst).await {
         Some(wait) if wait.has_harm => found.worst.badness.idle.length = rounded_up(wait.length),
         Some(wait) => found.worst.end = steps(wait.from),
         None => {}
     }
-    if let Some(wait) = wait_in(runner, row, &found.idlest)? {
+    if let Some(wait) = wait_in(lab, row, &found.idlest).await {
         found.idlest.end = steps(wait.from);
     }
-    Ok(())
 }

@@ -15,10 +15,11 @@ use serde_json::{Value, json};
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
 use crate::kit::covered::Covered;
+use crate::kit::lab::{Lab, Shared, Task};
 use crate::kit::mark::Mark;
-use crate::kit::runner::{Runner, Task, Work};
 use crate::kit::search::Search as _;
-use crate::kit::snapshots;
+use crate::kit::search::Work;
+use crate::kit::strip::forget_snapshots;
 use crate::kit::violation::{Sought, Violation};
 use crate::questions::fixes::{FixColumn, system};
 use crate::questions::locks::{OwnLock, Shown};
@@ -26,20 +27,6 @@ use crate::questions::safety::{Safety, SafetySearch};
 
 /// Simulation steps of the search for the shortest pause.
 const SAFETY_STEPS: u64 = 50_000_000;
-/// Number of runs of a cell before the next one has its turn.
-const TURN: u64 = 25;
-
-/// The stages in their order.
-#[derive(Clone, Debug)]
-enum Stage {
-    Start,
-    /// Pauses and partitions of a worker.
-    Holders(Box<SafetySearch>),
-    /// The document's own run, continued until it has settled.
-    LongerRun,
-    Cells(Vec<(FixColumn, Task<Option<Shown>>)>),
-    Over,
-}
 
 /// Summary of cells in which no lock or fence could prevent damage.
 #[derive(Clone, Debug)]
@@ -73,11 +60,18 @@ impl Summary {
 }
 
 /// Search for a [`BreakingRun`], which can be interrupted at any time.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct OtherFaultSearch {
     document: Document,
     pub(crate) scenario: Scenario,
-    stage: Stage,
+    /// A copy of `shared` after the latest run.
+    pub(crate) findings: Findings,
+    shared: Shared<Findings>,
+    task: Task,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Findings {
     safety: Option<Safety>,
     /// The cells that do not depend on the document's faults.
     singles: Option<Summary>,
@@ -94,31 +88,28 @@ impl OtherFaultSearch {
     /// # Errors
     /// If the document is invalid.
     pub fn new(document: &Document) -> Result<Self, Problems> {
-        let scenario = document.scenario()?;
-        Ok(Self {
-            document: document.clone(),
-            scenario,
-            stage: Stage::Start,
-            safety: None,
-            singles: None,
-            row: None,
-            found: None,
-            retry: None,
-        })
+        Ok(Self::start(document.clone(), document.scenario()?, Findings::default()))
+    }
+
+    fn start(document: Document, scenario: Scenario, findings: Findings) -> Self {
+        let (shared, columns) = (Shared::new(findings.clone()), system::columns(&scenario));
+        let task = Task::new(Work::ANY, |lab| search(lab, document.clone(), columns, shared.clone()));
+        Self { document, scenario, findings, shared, task }
     }
 
     /// Returns the results that do not depend on the document's faults, as JSON.
     pub fn save(&self) -> Value {
-        let singles =
-            self.singles.as_ref().map(|Summary { worst: (mark, column), repeats_write, covered }| {
+        let singles = self.findings.singles.as_ref().map(
+            |Summary { worst: (mark, column), repeats_write, covered }| {
                 json!({
                     "mark": Mark::ALL.iter().position(|one| one == mark),
                     "column": system::columns(&self.scenario).iter().position(|one| one == column),
                     "repeats_write": repeats_write,
                     "coverage": covered.save(),
                 })
-            });
-        json!([self.safety.as_ref().map(Safety::save), singles])
+            },
+        );
+        json!([self.findings.safety.as_ref().map(Safety::save), singles])
     }
 
     /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
@@ -133,7 +124,9 @@ impl OtherFaultSearch {
                 covered: Covered::restore(&saved[1]["coverage"])?,
             })
         };
-        Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }
+        let findings =
+            Findings { safety: Safety::restore(&saved[0]), singles: singles(), ..Findings::default() };
+        Self::start(self.document, self.scenario, findings)
     }
 
     /// Runs about `runs` simulations. Returns true if the search is over.
@@ -142,32 +135,31 @@ impl OtherFaultSearch {
             if self.is_over() {
                 break;
             }
-            if let Some(next) = self.step() {
-                self.stage = next;
-            }
-            self.retry = self.found().and_then(|found| only_retry(&found.document));
+            self.task.advance(1);
+            self.findings = self.shared.get();
         }
         if self.is_over() {
-            snapshots::forget();
+            self.task.cancel();
+            forget_snapshots();
         }
         self.is_over()
     }
 
     pub fn is_over(&self) -> bool {
-        self.found.is_some() || matches!(self.stage, Stage::Over)
+        self.findings.found.is_some() || self.task.is_over()
     }
 
     pub fn found(&self) -> Option<&BreakingRun> {
-        self.found.as_ref().map(|(_, run)| run)
+        self.findings.found.as_ref().map(|(_, run)| run)
     }
 
     /// Returns the cell of the table of remedies that the [summary](Self::summary) is about: its column in the first row, and
     /// its mark. Returns `None` until the search is over, and if none was found in any cell.
     pub fn cell(&self) -> Option<(FixColumn, Mark)> {
-        if let Some((column, run)) = &self.found {
+        if let Some((column, run)) = &self.findings.found {
             return Some((*column, if run.is_unsafe { Mark::Damage } else { Mark::GrantedTwice }));
         }
-        let Summary { worst: (mark, column), repeats_write, .. } = *self.row.as_ref()?;
+        let Summary { worst: (mark, column), repeats_write, .. } = *self.findings.row.as_ref()?;
         if repeats_write {
             return Some((FixColumn::OwnRetry, Mark::Damage));
         }
@@ -176,103 +168,85 @@ impl OtherFaultSearch {
 
     /// Returns the result for pauses and partitions of a worker, which is the first that the search has.
     pub fn safety(&self) -> &Safety {
-        self.safety.as_ref().unwrap_or(&Safety::Unknown)
+        self.findings.safety.as_ref().unwrap_or(&Safety::Unknown)
     }
 
     /// Returns true if the search has tried each of its faults, and has judged runs without finding a violation.
     pub fn has_found_none(&self) -> bool {
         let is_warned = matches!(self.safety(), Safety::Exposed { .. } | Safety::Damaged);
         let has_tried_all = self
+            .findings
             .row
             .as_ref()
             .is_some_and(|row| !matches!(row.worst.0, Mark::Unknown | Mark::NotDone | Mark::Damage));
-        self.found.is_none() && has_tried_all && !is_warned
+        self.findings.found.is_none() && has_tried_all && !is_warned
     }
+}
 
-    /// Advances the current stage. Returns the next one if it is over.
-    fn step(&mut self) -> Option<Stage> {
-        match &mut self.stage {
-            Stage::Start if self.safety.is_some() => Some(self.after_holders()),
-            Stage::Start => {
-                let search = SafetySearch::new(&self.document, SAFETY_STEPS);
-                Some(search.map_or(Stage::LongerRun, |search| Stage::Holders(Box::new(search))))
-            }
-            Stage::Holders(search) => {
-                if !search.advance(1) {
-                    return None;
-                }
-                self.safety = Some(search.result().clone());
-                Some(self.after_holders())
-            }
-            Stage::LongerRun => {
-                self.found = BreakingRun::longer(&self.document).map(|run| (FixColumn::ThisRun, run));
-                Some(self.cells_stage())
-            }
-            Stage::Cells(cells) => {
-                let open = cells.iter_mut().filter(|(_, task)| !task.is_over);
-                let Some((column, task)) = open.min_by_key(|(_, task)| task.runner.spent.runs / TURN) else {
-                    let cells = cells.drain(..).map(|(column, task)| (column, task.found)).collect();
-                    self.sum_up(cells);
-                    return Some(Stage::Over);
-                };
-                task.advance(1);
-                if let Some(cell) = &task.found
-                    && cell.mark == Mark::Damage
-                    && !cell.is_own_retry
-                {
-                    self.found = BreakingRun::of_cell(&self.document, cell).map(|run| (*column, run));
-                }
-                None
-            }
-            Stage::Over => None,
+/// Searches what `findings` lack. The caller ends it as soon as they have a run.
+async fn search(lab: Lab, document: Document, mut columns: Vec<FixColumn>, findings: Shared<Findings>) {
+    if findings.lock().safety.is_none()
+        && let Ok(mut search) = SafetySearch::new(&document, SAFETY_STEPS)
+    {
+        while !search.advance(1) {
+            lab.turn().await;
         }
+        findings.lock().safety = Some(search.result());
     }
+    let safety = findings.get().safety.unwrap_or(Safety::Unknown);
+    let longer = || Some((FixColumn::ThisRun, BreakingRun::longer(&document)?));
+    if let Some(found) = BreakingRun::of_safety(&document, &safety).or_else(longer) {
+        return note(&findings, found);
+    }
+    let mut lock = None;
+    if findings.lock().singles.is_some() {
+        columns.retain(|column| *column == FixColumn::OtherStarts);
+    } else {
+        lock = OwnLock::of(&document);
+    }
+    let (subject, mut parts) = (Arc::new((document, lock)), Vec::new());
+    for column in columns {
+        let (subject, findings) = (Arc::clone(&subject), findings.clone());
+        parts.push(lab.part(0, Work::ANY, move |lab| async move {
+            let (document, lock) = &*subject;
+            let cell = system::search(&lab, document, lock.as_ref(), column, None).await;
+            let damage = cell.as_ref().filter(|cell| cell.mark == Mark::Damage && !cell.is_own_retry);
+            if let Some(run) = damage.and_then(|cell| BreakingRun::of_cell(document, cell)) {
+                note(&findings, (column, run));
+            }
+            (column, cell)
+        }));
+    }
+    sum_up(&subject.0, &lab.all(parts).await, &findings);
+}
 
-    fn after_holders(&mut self) -> Stage {
-        self.found = BreakingRun::of_safety(&self.document, self.safety());
-        Stage::LongerRun
+/// Keeps the first run that is found.
+fn note(findings: &Shared<Findings>, found: (FixColumn, BreakingRun)) {
+    let (retry, mut findings) = (only_retry(&found.1.document), findings.lock());
+    if findings.found.is_none() {
+        (findings.found, findings.retry) = (Some(found), retry);
     }
+}
 
-    /// Starts the cells whose results are not known. Takes a few simulations.
-    fn cells_stage(&self) -> Stage {
-        let mut columns = system::columns(&self.scenario);
-        let mut lock = None;
-        if self.singles.is_some() {
-            columns.retain(|column| *column == FixColumn::OtherStarts);
-        } else {
-            lock = OwnLock::of(&self.document);
-        }
-        let shared = Arc::new((self.document.clone(), lock));
-        let start = |column: FixColumn| {
-            let shared = Arc::clone(&shared);
-            let body = move |runner: &mut Runner, cell: &mut Option<Shown>| {
-                let (document, lock) = &*shared;
-                *cell = system::search(runner, document, lock.as_ref(), column, None)?;
-                Ok(())
-            };
-            (column, Task::new(Work::steps(u64::MAX), None, Arc::new(body)))
-        };
-        Stage::Cells(columns.into_iter().map(start).collect())
+/// Takes the results of all cells. Without damage, a lost grant is the violation that was sought.
+fn sum_up(document: &Document, cells: &[(FixColumn, Option<Shown>)], findings: &Shared<Findings>) {
+    let lost_grant = |(column, cell): &(FixColumn, Option<Shown>)| {
+        let cell = cell.as_ref().filter(|cell| cell.judged.verdict.lost_acks > 0 && !cell.is_own_retry)?;
+        Some((*column, BreakingRun::of_cell(document, cell)?))
+    };
+    if let Some(found) = cells.iter().find_map(lost_grant) {
+        return note(findings, found);
     }
-
-    /// Takes the results of all cells. Without damage, a lost grant is the violation that was sought.
-    fn sum_up(&mut self, cells: Vec<(FixColumn, Option<Shown>)>) {
-        let lost_grant = |(column, cell): &(FixColumn, Option<Shown>)| {
-            let cell =
-                cell.as_ref().filter(|cell| cell.judged.verdict.lost_acks > 0 && !cell.is_own_retry)?;
-            Some((*column, BreakingRun::of_cell(&self.document, cell)?))
-        };
-        self.found = cells.iter().find_map(lost_grant);
-        if self.found.is_some() {
-            return;
-        }
-        let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
-            .iter()
-            .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
-            .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
-        self.singles = self.singles.take().into_iter().chain(singles).reduce(Summary::join);
-        self.row = self.singles.clone().into_iter().chain(own).reduce(Summary::join);
+    let mut findings = findings.lock();
+    if findings.found.is_some() {
+        return;
     }
+    let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
+        .iter()
+        .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
+        .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
+    findings.singles = findings.singles.take().into_iter().chain(singles).reduce(Summary::join);
+    findings.row = findings.singles.clone().into_iter().chain(own).reduce(Summary::join);
 }
 
 /// Returns the verdict of a run if all its damage comes from a holder that sends its own write again. Takes one simulation.

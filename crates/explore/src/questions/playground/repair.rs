@@ -49,7 +49,7 @@ impl Attempt {
 
 /// Checks that the job gets done, also after a crash of the holder, and then searches for a fault that gets a customer
 /// charged twice. The document's own faults are removed.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct RepairSearch {
     attempt: Attempt,
     search: Option<CounterexampleSearch>,

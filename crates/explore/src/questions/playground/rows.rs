@@ -11,7 +11,7 @@ use crate::questions::bands::{BandSearch, Row, Shows};
 use crate::questions::common_faults::{CommonFault, DropLane, FaultDrop, PickedFault};
 
 /// Computes the rows. Those of a complete search have red if a [`RepairSearch`] gets a customer charged twice.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct AttackRows {
     repair: Document,
     bands: BandSearch,

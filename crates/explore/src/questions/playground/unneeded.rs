@@ -6,7 +6,7 @@ use super::{AttemptOutcome, RepairCard, RepairSearch};
 
 /// Switches off one card after another, and leaves it off if a [`RepairSearch`] still finds nothing. So the repair
 /// holds without all the cards of the result at once.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct UnneededCardSearch {
     /// The repair without the cards in `unneeded`.
     repair: Document,
@@ -17,7 +17,7 @@ pub struct UnneededCardSearch {
 }
 
 /// The search for an attack on the repair without one more card.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 struct Removal {
     card: RepairCard,
     rest: Document,

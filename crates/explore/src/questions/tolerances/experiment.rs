@@ -14,7 +14,7 @@ use super::steady::{Steady, millis};
 use super::variants::{Variants, last_start};
 use super::worst_case::{Stage, whole_seconds};
 use super::{Extent, Figure, FigureGroup};
-use crate::kit::runner::OVERHEAD;
+use crate::kit::search::OVERHEAD;
 use crate::kit::timed_fault::span;
 
 /// Time for which the server of a failover is down.

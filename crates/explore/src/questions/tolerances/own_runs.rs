@@ -6,7 +6,7 @@ use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
 use super::steady::millis;
 use super::variants::{Hold, Variant};
 use super::{Figure, FigureGroup};
-use crate::kit::runner::OVERHEAD;
+use crate::kit::search::OVERHEAD;
 
 /// Steps for the runs of one figure, and for a single one of them.
 const COST: u64 = 120_000;

@@ -13,8 +13,7 @@ use super::steady::Steady;
 use super::variants::Variants;
 use super::worst_case::{Stage, WorstCase};
 use super::{Figure, Margin, Tolerance, Tolerances, WithoutFault};
-use crate::kit::runner::Work;
-use crate::kit::search::Search;
+use crate::kit::search::{Search, Work};
 
 /// Thoroughness of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use scenario::Run;
 use super::Figure;
 use super::experiment::{Experiment, Probe};
 use super::worst_case::Stage;
-use crate::kit::runner::OVERHEAD;
+use crate::kit::search::OVERHEAD;
 use crate::kit::timed_fault::span;
 
 /// A takeover or an overlap.

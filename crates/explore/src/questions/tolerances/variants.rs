@@ -8,7 +8,7 @@ use scenario::{Group, Judged, Run, Simulation, Trial};
 
 use super::Configuration;
 use super::edits::lift_limit;
-use crate::kit::runner::OVERHEAD;
+use crate::kit::search::OVERHEAD;
 
 /// Steps of a run without a fault, and of its part in which faults begin.
 const STEPS_MAX: u64 = 500_000;

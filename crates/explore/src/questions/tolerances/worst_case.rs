@@ -17,8 +17,7 @@ use super::times::Measured;
 use super::{Extent, Figure, FigureGroup, Limit, bounds};
 use crate::kit::bisect::bisect;
 use crate::kit::cover::{Cover, within};
-use crate::kit::runner::Work;
-use crate::kit::search::Search;
+use crate::kit::search::{Search, Work};
 use crate::kit::sweep::Sweep;
 use crate::kit::timed_fault::span;
 

@@ -7,9 +7,9 @@ use document::{Document, FaultKey, skip_invalid};
 use kernel::{FaultId, SimTime, observe};
 use scenario::Trial;
 
-use crate::kit::strip::Interval;
-use crate::kit::timed_fault::span;
-use crate::kit::trial::{observed, sample, with_step};
+use super::Interval;
+use super::sample::{observed, sample};
+use crate::kit::timed_fault::{span, with_step};
 use crate::kit::vary::Vary;
 
 thread_local! {
@@ -32,7 +32,7 @@ struct Snapshots {
 }
 
 /// Does the same as [`sample`]. If the start of a fault varies, keeps snapshots for the next call.
-pub(crate) fn sample_from_snapshot(
+pub(super) fn sample_from_snapshot(
     document: &Arc<Document>,
     vary: &Vary,
     step: u64,
@@ -53,7 +53,7 @@ pub(crate) fn sample_from_snapshot(
 }
 
 /// Drops the snapshots, which can occupy megabytes.
-pub(crate) fn forget() {
+pub(crate) fn forget_snapshots() {
     LATEST.set(None);
 }
 
