@@ -70,7 +70,7 @@ fn violations_in(source: &Source, (folder, layers): (&str, &[&str])) -> Vec<Viol
     violations
 }
 
-fn first_name(path: &str) -> &str {
+pub(super) fn first_name(path: &str) -> &str {
     path.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default()
 }
 

@@ -1,7 +1,8 @@
 //! Project rules that the compiler does not check: dependencies between crates and between their
-//! layers, banned words and types, and the length of files.
+//! layers, import cycles, banned words and types, and the length of files.
 
 mod banned;
+mod cycles;
 mod dependencies;
 mod kinds;
 mod layers;
@@ -40,6 +41,7 @@ pub(crate) fn check(root: &Path) -> Result<bool> {
     let mut violations = Vec::new();
     violations.extend(dependencies::check(root)?);
     violations.extend(layers::check(root)?);
+    violations.extend(cycles::check(root)?);
     violations.extend(kinds::check(root)?);
     violations.extend(vocabulary::check(root)?);
     violations.extend(banned::check(root)?);
