@@ -42,7 +42,7 @@ pub(super) fn sample(quick: u64) -> Vec<(String, Document)> {
 }
 
 /// Returns the document with one fault of these kinds that damages the data, other than by a repeated write.
-fn damaged_by(document: &Document, kinds: &[FaultKind]) -> Option<Document> {
+pub(super) fn damaged_by(document: &Document, kinds: &[FaultKind]) -> Option<Document> {
     let bounds =
         Bounds { faults: 1, kinds: kinds.to_vec(), budget: if sampling::is_deep() { 600 } else { 200 } };
     let mut search = CounterexampleSearch::new(document, bounds).ok()?.with_budget(10_000_000);

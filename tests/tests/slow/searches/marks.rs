@@ -1,6 +1,7 @@
 //! The banner, the table of remedies and the table of locks give one answer, in the same marks.
 
 use document::Document;
+use document::model::FaultKind;
 use document::new_document::Workload;
 use document::remedies::RemedyKind;
 use explore::{
@@ -10,7 +11,7 @@ use explore::{
 use fencepost_tests::documents::{new, untitled};
 use scenario::{Judged, Trial};
 
-use super::agreement::sample;
+use super::agreement::{damaged_by, sample};
 
 fn finished(mut search: FixSearch) -> (Fixes, FixTable) {
     while !search.advance(u64::MAX) {}
@@ -82,6 +83,12 @@ mod laws {
             match banner.cell() {
                 Some(cell) => answers.push(cell),
                 None => answers.extend(faults().map(|column| (column, Mark::NoneFound))),
+            }
+            for (kind, fault) in
+                [(FaultKind::Pause, LockFault::Pause), (FaultKind::Partition, LockFault::Partition)]
+            {
+                answers
+                    .extend(damaged_by(&document, &[kind]).map(|_| (FixColumn::Fault(fault), Mark::Damage)));
             }
             for column in faults().chain([FixColumn::OwnRetry]) {
                 let has = |mark| answers.contains(&(column, mark));
