@@ -95,7 +95,7 @@ fn summary(table: &FixTable, fixes: &Fixes) -> String {
         return "\n--all shows what was tried.\n".to_owned();
     }
     if table.rows.len() == 1 {
-        return "\n--all shows the changes that depend on lucky timing.\n".to_owned();
+        return "\n--all shows the changes that improve no cell, or need lucky timing.\n".to_owned();
     }
     let mut out = String::from("\n");
     for (place, index) in table.rows.iter().filter_map(|row| row.fix).enumerate() {

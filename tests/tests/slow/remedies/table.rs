@@ -56,6 +56,16 @@ impl Answer {
             .collect()
     }
 
+    /// Returns true if a row has a better mark than the first one somewhere, or clearly less of a failure.
+    fn improves(&self, row: &FixTableRow) -> bool {
+        let mut pairs = row.cells.iter().flatten().zip(self.table.rows[0].cells.iter().flatten());
+        pairs.any(|(after, before)| {
+            let has_no_more_work =
+                after.mark() == before.mark() && after.work.is_none() && before.work.is_some();
+            after.mark() < before.mark() || after.result < before.result || has_no_more_work
+        })
+    }
+
     fn shown(&self) -> Vec<&str> {
         self.table.shown_columns().into_iter().map(|column| self.table.columns[column].name()).collect()
     }
@@ -116,6 +126,9 @@ mod laws {
                     }
                 }
                 let Some(fix) = row.fix.map(|index| &answer.fixes.fixes[index]) else { continue };
+                if !answer.improves(row) {
+                    wrong.push(format!("{name}: {} improves no cell", fix.name()));
+                }
                 let is_limit = |(column, cell): &(&FixColumn, &FixCell)| {
                     cell.result == Fails && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
                 };
@@ -247,6 +260,32 @@ fn a_search_only_adds_rows_at_the_end_and_has_its_first_remedy_early() {
     }
     assert_eq!(names.len(), 7);
     assert!(first_at.unwrap() * 5 < search.result().steps, "{first_at:?}");
+}
+
+#[test]
+fn the_first_row_is_complete_before_a_remedy_appears_and_the_first_remedy_before_the_next() {
+    let mut search = FixSearch::of(&document("double-charge", &[])).unwrap();
+    let (mut counts, mut progress) = (Vec::new(), 0.0);
+    while counts.last() < Some(&3) && !search.advance(10) {
+        let rows = search.whole_table().rows;
+        let earlier = &rows[..rows.len().saturating_sub(1)];
+        assert!(earlier.iter().all(|row| row.cells.iter().all(Option::is_some)), "{} rows", rows.len());
+        assert!(search.progress() >= progress);
+        progress = search.progress();
+        counts.push(rows.len());
+    }
+    counts.dedup();
+    assert!(counts.ends_with(&[1, 2, 3]), "{counts:?}");
+}
+
+/// A safety margin repairs only a run with another start of the pause, which no cell shows.
+#[test]
+fn a_remedy_that_improves_no_cell_gets_no_row() {
+    let answer = Answer::of(&document("sql", &[]));
+    let is_for_other_run = |fix: &explore::Fix| fix.repairs > 0 && fix.remedies[0].kind == Kind::Margin;
+    assert!(answer.fixes.fixes.iter().any(is_for_other_run));
+    assert!(answer.find(Kind::Margin).is_none());
+    assert!(answer.table.rows.len() > 1 && answer.table.rows[1..].iter().all(|row| answer.improves(row)));
 }
 
 #[test]

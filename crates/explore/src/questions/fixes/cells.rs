@@ -265,6 +265,20 @@ impl Cells {
         Some(cell)
     }
 
+    /// Returns true if a finished cell is known to be better than that of the scenario as it is.
+    pub(super) fn improve(&self, columns: &Columns, fix: &Fix, as_it_is: &Self) -> bool {
+        let grade = |cells: &Self, column, fix| {
+            let cell =
+                cells.cell(column, columns, fix, as_it_is).filter(|cell| cell.mark() != Mark::Unknown)?;
+            Some((cell.mark(), cell.result, cell.work.map(|work| work.mark())))
+        };
+        let is_better = |column: &FixColumn| {
+            let grades = grade(self, *column, Some(fix)).zip(grade(as_it_is, *column, None));
+            grades.is_some_and(|(after, before)| after < before)
+        };
+        columns.all.iter().any(is_better)
+    }
+
     /// Returns a run in which the job stays undone: after a pause, or after another fault with which that is new.
     fn undone(&self, as_it_is: &Self) -> Option<FailedRun> {
         let undone_in = |cells: &Self, fault| cells.get(FixColumn::Fault(fault)).and_then(FixCell::undone);

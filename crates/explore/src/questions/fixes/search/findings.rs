@@ -63,6 +63,12 @@ impl Findings {
         self.tried[cells.tried?].fix.as_ref()
     }
 
+    /// Returns the cells of a varied candidate, unless one of them is known to improve.
+    pub(super) fn cells_without_gain(&self, tried: usize) -> Option<Arc<Cells>> {
+        let (cells, fix) = (self.cells_of(Some(tried))?, self.tried[tried].fix.as_ref()?);
+        (!cells.improve(&self.columns(), fix, &self.cells[0])).then(|| Arc::clone(cells))
+    }
+
     /// Returns the candidates to offer. One that has a row stays among them.
     pub(super) fn chosen(&self) -> Vec<usize> {
         let mut chosen = self.order().chosen();

@@ -57,10 +57,13 @@ impl Stages {
         all.filter(|(cells, column)| cells.get(*column).is_none()).collect()
     }
 
-    /// Searches the open cells of some rows. They share a caller's budget with those of the `later` ones.
-    async fn fill(&mut self, rows: &[Arc<Cells>], later: &[Arc<Cells>], progress: f64) {
+    /// Searches the open cells of some rows. A caller's budget is divided among the open cells of all rows.
+    async fn fill(&mut self, rows: &[Arc<Cells>], progress: f64) {
         let open = self.open_cells(rows);
-        let budget = self.cell_budget().min(self.share_of_rest(open.len() + self.open_cells(later).len()));
+        let listed = self.found.chosen().into_iter().map(Some);
+        let all: Vec<_> =
+            listed.chain([None]).filter_map(|tried| self.found.cells_of(tried).cloned()).collect();
+        let budget = self.cell_budget().min(self.share_of_rest(self.open_cells(&all).len()));
         let parts = open.iter().map(|(cells, column)| self.cell(cells, *column, budget.max(1))).collect();
         self.all(parts, progress).await;
     }
@@ -69,22 +72,34 @@ impl Stages {
     pub(super) async fn begin_table(&mut self) {
         let cells = self.found.cells.first().cloned().unwrap_or_else(|| self.add_row(None));
         if !self.options.is_strict {
-            self.fill(&[cells], &[], 0.25).await;
+            self.fill(&[cells], 0.25).await;
         } else if !self.found.goals.is_empty() {
             let part = self.cell(&cells, FixColumn::ThisRun, u64::MAX);
             self.all(vec![part], 0.0).await;
         }
     }
 
-    /// Adds the rows of the varied fixes with a purpose, and searches the first remedy's cells.
+    /// Adds the rows of the varied fixes with a purpose, and searches the first remedy's cells. A fix that does not improve
+    /// the first cell needs its other ones before it gets a row.
     pub(super) async fn extend_rows(&mut self, purpose: Purpose, is_first: bool) {
-        let mut rows = self.found.rows.clone();
-        rows.extend(&self.found.order(), &self.found.chosen(), purpose, is_first);
+        let (found, mut of_purpose) = (&self.found, self.found.chosen());
+        of_purpose.retain(|index| {
+            found.tried[*index].fix.as_ref().is_some_and(|fix| found.order().purpose(fix) == purpose)
+        });
+        let mut doubtful: Vec<_> =
+            of_purpose.iter().filter_map(|index| found.cells_without_gain(*index)).collect();
+        if !doubtful.is_empty() {
+            doubtful.push(Arc::clone(&found.cells[0]));
+            self.fill(&doubtful, 0.0).await;
+        }
+        let (mut rows, mut listed) = (self.found.rows.clone(), self.found.chosen());
+        listed.retain(|index| self.found.cells_without_gain(*index).is_none());
+        rows.extend(&self.found.order(), &listed, purpose, is_first);
         self.found.rows = rows;
         if !self.options.is_strict
             && let Some(first) = self.found.shown().get(1..2)
         {
-            self.fill(first, &[], 0.45).await;
+            self.fill(first, 0.45).await;
         }
     }
 
@@ -102,7 +117,7 @@ impl Stages {
         let others: Vec<_> =
             without_row.filter_map(|index| self.found.cells_of(Some(*index)).cloned()).collect();
         self.found.listed = Some(listed);
-        self.fill(&self.found.shown(), &others, 0.9).await;
-        self.fill(&others, &[], 0.95).await;
+        self.fill(&self.found.shown(), 0.9).await;
+        self.fill(&others, 0.95).await;
     }
 }
