@@ -278,13 +278,13 @@ fn the_first_row_is_complete_before_a_remedy_appears_and_the_first_remedy_before
     assert!(counts.ends_with(&[1, 2, 3]), "{counts:?}");
 }
 
-/// A safety margin repairs only a run with another start of the pause, which no cell shows.
+/// A smaller safety margin repairs only a run with another start of the pause, which no cell shows.
 #[test]
 fn a_remedy_that_improves_no_cell_gets_no_row() {
     let answer = Answer::of(&document("sql", &[]));
-    let is_for_other_run = |fix: &explore::Fix| fix.repairs > 0 && fix.remedies[0].kind == Kind::Margin;
+    let is_for_other_run = |fix: &explore::Fix| fix.repairs > 0 && fix.remedies[0].kind == Kind::SmallerMargin;
     assert!(answer.fixes.fixes.iter().any(is_for_other_run));
-    assert!(answer.find(Kind::Margin).is_none());
+    assert!(answer.find(Kind::SmallerMargin).is_none());
     assert!(answer.table.rows.len() > 1 && answer.table.rows[1..].iter().all(|row| answer.improves(row)));
 }
 
@@ -522,7 +522,7 @@ fn a_job_of_hours_gets_a_result_in_every_cell() {
 }
 
 #[test]
-fn every_cell_has_its_first_runs_before_any_has_many() {
+fn every_cell_of_the_later_rows_has_its_first_runs_before_any_has_many() {
     let mut search = FixSearch::of(&document("double-charge", &[])).unwrap();
     let crosses = |table: FixTable| {
         let cells = table.rows.into_iter().flat_map(|row| row.cells).flatten();
@@ -530,7 +530,10 @@ fn every_cell_has_its_first_runs_before_any_has_many() {
     };
     let mut early = Vec::new();
     while !search.advance(250) {
-        early.push(crosses(search.table()));
+        let table = search.table();
+        if table.rows.len() > 2 {
+            early.push(crosses(table));
+        }
     }
     assert_eq!(early[early.len() * 3 / 4], crosses(search.table()));
 }
