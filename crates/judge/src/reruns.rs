@@ -51,7 +51,7 @@ impl Reruns {
 
     /// Continues a run until it has settled.
     pub fn settle(&mut self, trial: &mut Trial) -> Judged {
-        self.advance(trial, |trial| trial.settle_or_end(None).0)
+        self.advance(trial, Trial::settle_in_place)
     }
 
     fn advance<T>(&mut self, trial: &mut Trial, run: fn(&mut Trial) -> T) -> T {

@@ -1,5 +1,7 @@
 //! Simulations of which only the verdict is wanted.
 
+mod recovery;
+
 use std::rc::Rc;
 
 use actors::Actor;
@@ -7,14 +9,15 @@ use actors::types::{Note, SimTypes};
 use document::Dur;
 use document::limits::HORIZON_MAX;
 use document::model::{Fault, Scenario, time_in};
-use kernel::{FaultId, Health, Plan, Record, RecordKind, SimTime, Span, Trace, World};
+use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
 
+use self::recovery::Watch;
 use super::cancel;
 use super::reruns::Rerun;
-use crate::assessment::{Assessment, Assessor, Unsettled};
+use crate::assessment::{Assessment, Assessor, Routine, Unsettled};
 use crate::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
 use crate::verdict::{Activity, Verdict, verdict_of};
-use crate::world::topology::{Group, Member, PlannedFault, Topology, plan_fault, plan_until};
+use crate::world::topology::{Group, Member, Topology, plan_fault, plan_until};
 
 /// See `scenario::Simulation::STEPS_MAX`.
 pub const STEPS_MAX: u64 = 2_000_000;
@@ -233,18 +236,16 @@ impl Trial {
         self.settle_or_end(None)
     }
 
-    /// Does the same as [`Trial::settle_with_facts`], but ends as soon as all faults and all workers are over and the run has
-    /// settled. The servers' heartbeats from then on would change neither the assessment nor a count of the verdict.
-    /// Workers on a schedule are never over. Their run ends when it has settled and only repeats itself.
+    /// Does the same as [`Trial::settle_with_facts`], but ends as soon as the run has recovered: its faults are over, and its
+    /// workers have ended, poll for a job that is done, or repeat a leader's loop or a schedule. The rest of the run would not
+    /// change the assessment.
     pub fn settle_early(&mut self) -> (Judged, Facts) {
-        let end_of = |(fault, planned): (&Fault, &PlannedFault)| {
-            let delay = if let Fault::Delay(delay) = fault { delay.extra.0 } else { Span::ZERO };
-            planned.at.map_or(i64::MAX, |at| (at + planned.span.unwrap_or_default() + delay).display_micros())
-        };
-        let faults = self.scenario.fault.iter().filter(|fault| fault.enabled()).zip(&self.topology.faults);
-        let faults_end = faults.map(end_of).max().unwrap_or(0);
-        // A sweeper writes without any worker.
-        self.settle_or_end(self.scenario.sweeper.is_empty().then_some(faults_end))
+        self.settle_or_end(Some(Watch::new(&self.scenario, &self.topology)))
+    }
+
+    /// Does the same as [`Trial::settle`], and keeps the trial.
+    pub(super) fn settle_in_place(&mut self) -> Judged {
+        self.settle_or_end(None).0
     }
 
     /// Gives the scenario a longer duration, up to which the trial can then run.
@@ -262,42 +263,42 @@ impl Trial {
         Some(Rerun { scenario, topology, facts: self.facts(), end: self.now() })
     }
 
-    /// Advances to `until`. If all workers are over after `early_from`, in microseconds, returns the result there if it is
-    /// final. That is tried only once.
-    fn advance_or_end(&mut self, until: SimTime, early_from: &mut Option<i64>) -> Option<(Judged, Facts)> {
-        // The run can end with the first event after `from`, which may be a heartbeat.
-        let mut has_passed = false;
-        while let Some(from) = *early_from
-            && !self.is_spent()
-        {
-            let is_limited = !has_passed && from < until.display_micros();
-            self.step(until, if is_limited { SimTime::from_micros(from.unsigned_abs()) } else { until })?;
-            // The instant does not decide the result, so it must not limit a region.
-            has_passed = self.now().display_micros() > from;
-            if has_passed && self.are_workers_over() {
-                *early_from = None;
-                let facts = self.facts();
-                let (judged, is_over) = self.judge_now(&facts, false, false);
-                let has_all_decisions = facts.writes.len() >= facts.sent_writes.len();
-                if is_over && has_all_decisions && !judged.ends_idle {
-                    return Some((judged, facts));
-                }
+    /// Advances to `until`, unless the run recovers before. Returns the result in that case.
+    fn advance_or_end(&mut self, until: SimTime, watch: Option<&mut Watch>) -> Option<(Judged, Facts)> {
+        let Some(watch) = watch else {
+            self.advance(until);
+            return None;
+        };
+        while !self.is_spent() {
+            // The run can end with the first event after the faults, which may be a heartbeat.
+            let is_limited = !watch.has_begun && watch.faults_end < until.display_micros();
+            let skip_until =
+                if is_limited { SimTime::from_micros(watch.faults_end.unsigned_abs()) } else { until };
+            let records = self.trace.records().len();
+            self.step(until, skip_until)?;
+            let is_recorded = self.trace.records().len() > records;
+            if let Some(routine) = watch.after_event(&self.world, &self.scenario, is_recorded)
+                && let Some(result) = self.result_if_recovered(routine, watch.faults_end)
+            {
+                return Some(result);
             }
         }
-        self.advance(until);
         None
     }
 
-    fn are_workers_over(&self) -> bool {
-        self.topology.group(Group::Workers).all(|member| match self.world.machine(member.process) {
-            Actor::Worker(worker) => worker.is_over() || self.world.health(member.process) == Health::Down,
-            _ => false,
-        })
+    fn result_if_recovered(&mut self, routine: Routine, faults_end: i64) -> Option<(Judged, Facts)> {
+        let facts = self.facts();
+        let assessor = self.assessor(&facts, false);
+        if !assessor.has_recovered(routine, faults_end) || assessor.ends_idle() {
+            return None;
+        }
+        let judged = self.judged(&assessor, assessor.assessment());
+        judged.assessment.unsettled.is_none().then_some((judged, facts))
     }
 
-    pub(super) fn settle_or_end(&mut self, mut early_from: Option<i64>) -> (Judged, Facts) {
-        let repeats_from = early_from.and_then(|faults_end| self.repeats_from(faults_end));
-        if let Some(early) = self.advance_or_end(self.horizon, &mut early_from) {
+    fn settle_or_end(&mut self, mut watch: Option<Watch>) -> (Judged, Facts) {
+        let repeats_from = watch.as_ref().and_then(|watch| watch.repeats_from(&self.scenario));
+        if let Some(early) = self.advance_or_end(self.horizon, watch.as_mut()) {
             return early;
         }
         let mut facts = self.facts();
@@ -312,7 +313,7 @@ impl Trial {
             let latest =
                 [steady_from, longer].into_iter().find(|at| self.now() < *at).unwrap_or(SimTime::NEVER);
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
-            if let Some(early) = self.advance_or_end(until, &mut early_from) {
+            if let Some(early) = self.advance_or_end(until, watch.as_mut()) {
                 (last, facts) = early;
                 break;
             }
@@ -334,32 +335,6 @@ impl Trial {
         let concurrent_work = last.verdict.concurrent_work;
         let verdict = Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) };
         (Judged { verdict, ..last }, facts)
-    }
-
-    /// Returns the time from which workers that all run on a schedule only repeat themselves, if no clock drifts. After a jump,
-    /// one clock reaches the periods of another within the size of the jump. `faults_end` is in microseconds.
-    fn repeats_from(&self, faults_end: i64) -> Option<SimTime> {
-        /// The one in which the faults end, and two whole ones.
-        const PERIODS: u64 = 3;
-        let Scenario { worker, fault, host, .. } = &*self.scenario;
-        let mut period = Span::ZERO;
-        for worker in worker {
-            period = period.max(worker.every?.0);
-        }
-        let mut further = period.times(PERIODS) + self.scenario.longest_lease();
-        for fault in fault.iter().filter(|fault| fault.enabled()) {
-            match fault {
-                Fault::ClockJump(jump) => further += Span::from_micros(jump.by.0.unsigned_abs()),
-                Fault::ClockDrift(_) => return None,
-                _ => {}
-            }
-        }
-        // Two clocks can be wrong in opposite directions.
-        let offset = host.iter().map(|host| host.wall_offset.0.unsigned_abs()).max().unwrap_or(0);
-        further += Span::from_micros(offset).times(2);
-        let has_true_rates = host.iter().all(|host| host.drift_ppm == 0);
-        let faults_end = Span::from_micros(faults_end.unsigned_abs());
-        (has_true_rates && faults_end < HORIZON_MAX).then(|| SimTime::ZERO + faults_end + further)
     }
 
     fn facts(&self) -> Facts {
@@ -389,17 +364,30 @@ impl Trial {
         programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))
     }
 
+    fn assessor<'a>(&'a self, facts: &'a Facts, is_cut_short: bool) -> Assessor<'a> {
+        Assessor::new(Activity::new(facts, &self.topology, self.now()), &self.scenario, is_cut_short)
+    }
+
     /// Returns the result so far, and whether a longer run would have the same.
     fn judge_now(&self, facts: &Facts, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
-        let assessor =
-            Assessor::new(Activity::new(facts, &self.topology, self.now()), &self.scenario, is_cut_short);
+        let assessor = self.assessor(facts, is_cut_short);
+        let assessment = if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() };
+        let judged = self.judged(&assessor, assessment);
+        let is_final = || match judged.ends_idle {
+            true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
+            false => !assessor.may_act(self.longer()) || assessor.is_blocked_for_ever(),
+        };
+        (judged, judged.assessment.unsettled.is_none() && is_final())
+    }
+
+    fn judged(&self, assessor: &Assessor<'_>, assessment: Assessment) -> Judged {
+        let facts = assessor.activity.facts;
         let rows = self
             .topology
             .stores
             .iter()
             .filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
-        let assessment = if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() };
-        let judged = Judged {
+        Judged {
             verdict: assessor.verdict,
             assessment,
             own_overwrites: facts.own_overwrites(&self.topology).count() as u64,
@@ -416,12 +404,7 @@ impl Trial {
             last_write: facts.sent_writes.last().map(|write| write.at),
             end: self.now(),
             steps: self.steps,
-        };
-        let is_final = || match judged.ends_idle {
-            true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
-            false => !assessor.may_act(self.longer()) || assessor.is_blocked_for_ever(),
-        };
-        (judged, judged.assessment.unsettled.is_none() && is_final())
+        }
     }
 }
 

@@ -1,13 +1,16 @@
 //! Decides whether a run has settled: whether it has shown all consequences of its faults.
 
 use document::model::{
-    Client, FailureAction, Fault, FaultKind, GiveUp, Step, Worker, longest_hold, writes_in,
+    Client, FailureAction, Fault, FaultKind, GiveUp, Scenario, Step, Worker, longest_hold, writes_in,
 };
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Assessor;
 use crate::facts::{Block, DeadlineBy, FaultTarget, IncidentKind, Loss, RowState, SentWrite, WriteKind};
 use crate::verdict::{Activity, Hold};
+
+/// Time after the last fault within which a store answers the requests that it still has.
+pub(super) const BACKLOG: Span = Span::from_secs(10);
 
 /// Reason for which a run has not settled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -220,8 +223,6 @@ impl Assessor<'_> {
 
     /// Returns true if a worker has ended, or waits for ever: its store's answer is lost, and it never asks again.
     pub(super) fn writes_no_more(&self, process: ProcessId) -> bool {
-        /// Time after the last fault within which a store answers the requests that it still has.
-        const BACKLOG: Span = Span::from_secs(10);
         let Activity { facts, topology, holds, end, .. } = &self.activity;
         // Without renewals and a stop time, nothing tells a worker of a loss that is long past.
         let misses_loss = |worker: &Worker| {
@@ -303,15 +304,7 @@ impl Assessor<'_> {
     /// holder, which arrive before it sends them again.
     fn write_underway(&self) -> Option<&SentWrite> {
         let Activity { facts, topology, holds, end, .. } = &self.activity;
-        let (network, zero) = (&self.scenario.network, Span::ZERO);
-        let links = network.link.iter().flat_map(|link| [link.delay, link.jitter]);
-        let stores = self.scenario.store.iter().flat_map(|store| {
-            let own = store.durations();
-            [own.check_gap, own.write_time.map(|(_, time)| time), Some(store.disk_latency)]
-        });
-        let settings = links.chain(stores).chain([network.delay, Some(network.jitter)]).flatten();
-        // A store can ask the lock service, which asks its replicas. The constant covers the defaults.
-        let usual = settings.fold(Span::from_millis(10), |sum, time| sum + time.0).times(6);
+        let (usual, zero) = (usual_latency(self.scenario), Span::ZERO);
         let enabled: Vec<&Fault> = self.scenario.fault.iter().filter(|fault| fault.enabled()).collect();
         facts.sent_writes.iter().rfind(|write| {
             let host = topology.host_of(write.store);
@@ -413,7 +406,7 @@ impl Assessor<'_> {
     }
 
     /// Returns true if a holder has renewed its lease since the last fault began, and will keep doing so.
-    fn is_renewed(&self, hold: &Hold<'_>) -> bool {
+    pub(super) fn is_renewed(&self, hold: &Hold<'_>) -> bool {
         let Activity { facts, topology, end, .. } = &self.activity;
         let (belief, blocks) =
             (hold.belief, || facts.blocks.iter().filter(|block| block.target != FaultTarget::NotFound));
@@ -448,6 +441,19 @@ impl Assessor<'_> {
             && failed.is_none_or(|failed| failed.at <= renewed)
             && blocks().all(|block| block.from <= renewed)
     }
+}
+
+/// Returns an upper bound of the time until a request is decided, if no fault delays it.
+pub(super) fn usual_latency(scenario: &Scenario) -> Span {
+    let network = &scenario.network;
+    let links = network.link.iter().flat_map(|link| [link.delay, link.jitter]);
+    let stores = scenario.store.iter().flat_map(|store| {
+        let own = store.durations();
+        [own.check_gap, own.write_time.map(|(_, time)| time), Some(store.disk_latency)]
+    });
+    let settings = links.chain(stores).chain([network.delay, Some(network.jitter)]).flatten();
+    // A store can ask the lock service, which asks its replicas. The constant covers the defaults.
+    settings.fold(Span::from_millis(10), |sum, time| sum + time.0).times(6)
 }
 
 fn fault_of(block: &Block) -> usize {
