@@ -15,7 +15,7 @@ use self::recovery::Watch;
 use super::cancel;
 use super::reruns::Rerun;
 use crate::assessment::{Assessment, Assessor, Routine, Unsettled};
-use crate::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
+use crate::facts::{Facts, FoldState, IncidentKind, needed_for_verdict};
 use crate::verdict::{Activity, Verdict, verdict_of};
 use crate::world::topology::{Group, Member, Topology, plan_fault, plan_until};
 
@@ -78,6 +78,10 @@ pub struct Trial {
     topology: Rc<Topology>,
     world: World<Actor>,
     trace: Trace<SimTypes>,
+    /// Facts of the trace up to its latest fold. Copies of a trial share them until they go on.
+    folded: Rc<FoldState>,
+    /// False if each fold starts with the first record.
+    continues_folds: bool,
     horizon: SimTime,
     /// Steps so far, and their maximum.
     steps: u64,
@@ -103,6 +107,8 @@ impl Trial {
             topology: Rc::new(topology),
             world: World::new(plan),
             trace: Trace::filtered(needed_for_verdict),
+            folded: Rc::default(),
+            continues_folds: true,
             horizon: SimTime::ZERO + scenario.duration.0,
             steps: 0,
             budget,
@@ -114,6 +120,12 @@ impl Trial {
     #[must_use]
     pub fn without_skips(self) -> Self {
         Self { skips_rounds: false, ..self }
+    }
+
+    /// Returns a trial that derives its facts from the whole trace each time. It has the same results, and tests compare them.
+    #[must_use]
+    pub fn with_whole_folds(self) -> Self {
+        Self { continues_folds: false, ..self }
     }
 
     /// Returns the simulated time.
@@ -129,6 +141,7 @@ impl Trial {
     /// Handles all events up to and including `until`, but none after the scenario's duration.
     pub fn run_until(&mut self, until: SimTime) {
         self.advance(until.min(self.horizon));
+        self.fold();
     }
 
     fn advance(&mut self, until: SimTime) {
@@ -212,14 +225,16 @@ impl Trial {
     /// `scenario::simulate`.
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        verdict_of(&Activity::new(&self.facts(), &self.topology, self.now()).with_programs_of(&self.scenario))
+        verdict_of(
+            &Activity::new(self.folded.facts(), &self.topology, self.now()).with_programs_of(&self.scenario),
+        )
     }
 
     /// Runs to the scenario's duration. Verdict and assessment are the same as those of
     /// `scenario::simulate`.
     pub fn judge(mut self) -> Judged {
         self.run_until(SimTime::NEVER);
-        self.judge_now(&self.facts(), self.is_spent(), false).0
+        self.judge_now(self.is_spent(), false).0
     }
 
     /// Continues past the scenario's duration until the run has settled, no worker can write or change a lock
@@ -227,25 +242,25 @@ impl Trial {
     /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later. If a
     /// fault or a request for a lock is still to come, the time of the programs is added.
     pub fn settle(mut self) -> Judged {
-        self.settle_or_end(None).0
+        self.settle_in_place()
     }
 
     /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
     /// need, such as the messages between servers.
     pub fn settle_with_facts(mut self) -> (Judged, Facts) {
-        self.settle_or_end(None)
+        (self.settle_in_place(), self.take_facts())
     }
 
     /// Does the same as [`Trial::settle_with_facts`], but ends as soon as the run has recovered: its faults are over, and its
     /// workers have ended, poll for a job that is done, or repeat a leader's loop or a schedule. The rest of the run would not
     /// change the assessment.
     pub fn settle_early(&mut self) -> (Judged, Facts) {
-        self.settle_or_end(Some(Watch::new(&self.scenario, &self.topology)))
+        (self.settle_or_end(Some(Watch::new(&self.scenario, &self.topology))), self.take_facts())
     }
 
     /// Does the same as [`Trial::settle`], and keeps the trial.
     pub(super) fn settle_in_place(&mut self) -> Judged {
-        self.settle_or_end(None).0
+        self.settle_or_end(None)
     }
 
     /// Gives the scenario a longer duration, up to which the trial can then run.
@@ -260,11 +275,13 @@ impl Trial {
             return None;
         }
         let (scenario, topology) = (self.scenario.clone(), self.topology.clone());
-        Some(Rerun { scenario, topology, facts: self.facts(), end: self.now() })
+        let mut folded = FoldState::clone(&self.folded);
+        folded.update(&self.trace, &topology, &scenario);
+        Some(Rerun { scenario, topology, facts: folded.into_facts(), end: self.now() })
     }
 
     /// Advances to `until`, unless the run recovers before. Returns the result in that case.
-    fn advance_or_end(&mut self, until: SimTime, watch: Option<&mut Watch>) -> Option<(Judged, Facts)> {
+    fn advance_or_end(&mut self, until: SimTime, watch: Option<&mut Watch>) -> Option<Judged> {
         let Some(watch) = watch else {
             self.advance(until);
             return None;
@@ -286,23 +303,23 @@ impl Trial {
         None
     }
 
-    fn result_if_recovered(&mut self, routine: Routine, faults_end: i64) -> Option<(Judged, Facts)> {
-        let facts = self.facts();
-        let assessor = self.assessor(&facts, false);
+    fn result_if_recovered(&mut self, routine: Routine, faults_end: i64) -> Option<Judged> {
+        self.fold();
+        let assessor = self.assessor(false);
         if !assessor.has_recovered(routine, faults_end) || assessor.ends_idle() {
             return None;
         }
         let judged = self.judged(&assessor, assessor.assessment());
-        judged.assessment.unsettled.is_none().then_some((judged, facts))
+        judged.assessment.unsettled.is_none().then_some(judged)
     }
 
-    fn settle_or_end(&mut self, mut watch: Option<Watch>) -> (Judged, Facts) {
+    fn settle_or_end(&mut self, mut watch: Option<Watch>) -> Judged {
         let repeats_from = watch.as_ref().and_then(|watch| watch.repeats_from(&self.scenario));
         if let Some(early) = self.advance_or_end(self.horizon, watch.as_mut()) {
             return early;
         }
-        let mut facts = self.facts();
-        let (first, mut is_over) = self.judge_now(&facts, self.is_spent(), false);
+        self.fold();
+        let (first, mut is_over) = self.judge_now(self.is_spent(), false);
         let (mut last, mut further) =
             (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
         let mut awaits_programs = false;
@@ -314,17 +331,17 @@ impl Trial {
                 [steady_from, longer].into_iter().find(|at| self.now() < *at).unwrap_or(SimTime::NEVER);
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
             if let Some(early) = self.advance_or_end(until, watch.as_mut()) {
-                (last, facts) = early;
+                last = early;
                 break;
             }
-            facts = self.facts();
-            (last, is_over) = self.judge_now(&facts, false, false);
+            self.fold();
+            (last, is_over) = self.judge_now(false, false);
             let why = last.assessment.unsettled;
             awaits_programs |= matches!(why, Some(Unsettled::FaultWaits | Unsettled::LockNotRequested));
             let is_at_limit = until == Plan::<Actor>::HORIZON_MAX
                 || (until >= longer && until >= self.limit(awaits_programs));
             if is_at_limit && why == Some(Unsettled::FaultWaits) && !self.is_spent() {
-                last = self.judge_now(&facts, false, true).0;
+                last = self.judge_now(false, true).0;
             }
             // A lease of a week or more stands for one without expiry.
             let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
@@ -334,11 +351,21 @@ impl Trial {
         }
         let concurrent_work = last.verdict.concurrent_work;
         let verdict = Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) };
-        (Judged { verdict, ..last }, facts)
+        Judged { verdict, ..last }
     }
 
-    fn facts(&self) -> Facts {
-        facts_of(&self.trace, &self.topology, &self.scenario)
+    /// Brings the facts up to the end of the trace. Each judgement needs that first.
+    fn fold(&mut self) {
+        // This also saves the copy of shared facts that cannot be used.
+        if !self.continues_folds || !self.folded.can_continue(&self.trace) {
+            self.folded = Rc::default();
+        }
+        Rc::make_mut(&mut self.folded).update(&self.trace, &self.topology, &self.scenario);
+    }
+
+    /// Returns the facts of the latest fold without a copy. The next fold starts anew.
+    fn take_facts(&mut self) -> Facts {
+        Rc::unwrap_or_clone(std::mem::take(&mut self.folded)).into_facts()
     }
 
     fn longer(&self) -> SimTime {
@@ -364,13 +391,17 @@ impl Trial {
         programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))
     }
 
-    fn assessor<'a>(&'a self, facts: &'a Facts, is_cut_short: bool) -> Assessor<'a> {
-        Assessor::new(Activity::new(facts, &self.topology, self.now()), &self.scenario, is_cut_short)
+    fn assessor(&self, is_cut_short: bool) -> Assessor<'_> {
+        Assessor::new(
+            Activity::new(self.folded.facts(), &self.topology, self.now()),
+            &self.scenario,
+            is_cut_short,
+        )
     }
 
     /// Returns the result so far, and whether a longer run would have the same.
-    fn judge_now(&self, facts: &Facts, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
-        let assessor = self.assessor(facts, is_cut_short);
+    fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
+        let assessor = self.assessor(is_cut_short);
         let assessment = if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() };
         let judged = self.judged(&assessor, assessment);
         let is_final = || match judged.ends_idle {

@@ -30,7 +30,7 @@ pub use failovers::{Failover, LeaseFate, Succession, failovers};
 pub use faults::hit_by;
 pub use faults::{Block, FaultTarget};
 pub use fold::facts_of;
-pub(crate) use fold::needed_for_verdict;
+pub(crate) use fold::{FoldState, needed_for_verdict};
 pub use incidents::{Incident, IncidentKind, StopCause, Sweep, SweepKind};
 pub use intervals::FaultInterval;
 pub use leases::LockDelay;

@@ -16,12 +16,12 @@ impl Fold<'_> {
         if self.topology.has_grant_copies {
             return self.move_copies(server, &mut |fold, deadline| fold.unwatch(deadline, crash));
         }
-        for place in self.index.open.clone() {
-            let Some(mut last) = self.facts.leases[place].deadlines.pop() else { continue };
+        for place in self.state.index.open.clone() {
+            let Some(mut last) = self.state.facts.leases[place].deadlines.pop() else { continue };
             if last.server == server {
                 last.until = self.unwatch(&last, crash);
             }
-            self.facts.leases[place].deadlines.push(last);
+            self.state.facts.leases[place].deadlines.push(last);
         }
     }
 
@@ -32,13 +32,13 @@ impl Fold<'_> {
         let Some(length) = length.filter(|_| crash < deadline.until && !deadline.is_out_of_reach()) else {
             return deadline.until;
         };
-        self.unwatched.entry(deadline.record).or_insert_with(|| deadline.until);
+        self.state.unwatched.entry(deadline.record).or_insert_with(|| deadline.until);
         (deadline.set + Span::from_micros(length)).max(crash)
     }
 
     /// Returns the end of a deadline whose server reads its clock again from `now` on.
     pub(super) fn watched_again(&self, deadline: &Deadline, now: SimTime) -> SimTime {
-        match self.unwatched.get(&deadline.record) {
+        match self.state.unwatched.get(&deadline.record) {
             Some(&by_clock) if now < by_clock => by_clock,
             Some(_) => deadline.until.min(now),
             None => deadline.until,
@@ -47,15 +47,15 @@ impl Fold<'_> {
 
     /// Lets the server of a record, which has come back or taken over with a lease, time that lease.
     pub(super) fn resume_deadline(&mut self, place: usize, id: RecordId, record: &Record<SimTypes>) {
-        let Some(mut last) = self.facts.leases[place].deadlines.pop() else { return };
+        let Some(mut last) = self.state.facts.leases[place].deadlines.pop() else { return };
         let mut inherited = None;
         if last.server == record.process {
             last.until = self.watched_again(&last, record.at);
-        } else if last.on_wall && self.unwatched.get(&last.record).is_some() {
+        } else if last.on_wall && self.state.unwatched.get(&last.record).is_some() {
             let date = ClockReading::Wall(Wall::from_micros(last.reading));
             let own = self.deadline(id, record, date, DeadlineBy::Date);
             inherited = (own.until != last.until).then_some(own);
         }
-        self.facts.leases[place].deadlines.extend([last].into_iter().chain(inherited));
+        self.state.facts.leases[place].deadlines.extend([last].into_iter().chain(inherited));
     }
 }

@@ -1,7 +1,7 @@
 //! Tracks which effects of an item have been applied, as separate ranges.
 
 /// Applied effects of one item, as ranges that neither overlap nor touch.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Applied(Vec<(u32, u32)>);
 
 impl Applied {

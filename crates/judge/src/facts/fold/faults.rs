@@ -30,7 +30,13 @@ impl Fold<'_> {
             Phase::Begins | Phase::Skipped => {
                 let instant = kind.is_instant() || event.phase == Phase::Skipped;
                 let until = instant.then_some(at);
-                self.facts.blocks.push(Block { fault: event.fault, target, from: at, until, record: id });
+                self.state.facts.blocks.push(Block {
+                    fault: event.fault,
+                    target,
+                    from: at,
+                    until,
+                    record: id,
+                });
                 if kind.stops_processes() {
                     self.wait_for_stopped_stores(at);
                 }
@@ -42,7 +48,7 @@ impl Fold<'_> {
             }
             Phase::Ends => {
                 let open = |block: &&mut Block| block.fault == event.fault && block.until.is_none();
-                if let Some(block) = self.facts.blocks.iter_mut().find(open) {
+                if let Some(block) = self.state.facts.blocks.iter_mut().find(open) {
                     block.until = Some(at);
                 }
                 if !kind.stops_processes() {
@@ -63,17 +69,17 @@ impl Fold<'_> {
 
     /// Returns how a process comes back at the end of a fault; `None` if another fault prevents that.
     fn return_from(&mut self, ended: FaultKind, process: ProcessId, at: SimTime) -> Option<IncidentKind> {
-        let mut others = self.facts.in_force(process, at, self.topology).map(|fault| fault.kind);
+        let mut others = self.state.facts.in_force(process, at, self.topology).map(|fault| fault.kind);
         if !ended.is_crash() {
             return (!others.any(FaultKind::stops_processes)).then_some(IncidentKind::Woke);
         }
         if ended == FaultKind::Restore {
-            self.restored.insert(process, ());
+            self.state.restored.insert(process, ());
         }
         if others.any(FaultKind::is_crash) {
             return None;
         }
-        Some(if self.restored.remove(&process).is_some() {
+        Some(if self.state.restored.remove(&process).is_some() {
             IncidentKind::Restored
         } else {
             IncidentKind::Restarted
@@ -87,10 +93,10 @@ impl Fold<'_> {
         let worker = self.topology.lock_owner(process);
         if process != worker && !self.is_crashed(worker, at) {
             // The worker still believes in its locks, or waits for them.
-            self.without_sidecar.insert(worker, ());
+            self.state.without_sidecar.insert(worker, ());
             return;
         }
-        let knew_nothing = self.without_sidecar.remove(&worker).is_some();
+        let knew_nothing = self.state.without_sidecar.remove(&worker).is_some();
         if process == worker && self.topology.sidecar_of(worker).is_some() && !knew_nothing {
             return; // The sidecar still holds its locks.
         }
@@ -99,7 +105,7 @@ impl Fold<'_> {
     }
 
     fn is_crashed(&self, process: ProcessId, at: SimTime) -> bool {
-        self.facts.in_force(process, at, self.topology).any(|fault| fault.kind.is_crash())
+        self.state.facts.in_force(process, at, self.topology).any(|fault| fault.kind.is_crash())
     }
 
     /// Ends the beliefs of a worker that gives up a lock while its sidecar is down. The sidecar
@@ -113,15 +119,15 @@ impl Fold<'_> {
             SidecarRequest::StopActing => Loss::StopTime,
             SidecarRequest::Acquire | SidecarRequest::Put(..) => return,
         };
-        if self.without_sidecar.contains_key(&record.process) {
+        if self.state.without_sidecar.contains_key(&record.process) {
             self.beliefs_end(id, record.at, record.process, loss);
         }
     }
 
     /// Ends all beliefs of a worker.
     pub(super) fn beliefs_end(&mut self, id: RecordId, at: SimTime, worker: ProcessId, loss: Loss) {
-        for &place in self.index.believed_by.get(&worker).into_iter().flatten().rev() {
-            let belief = &mut self.facts.beliefs[place];
+        for &place in self.state.index.believed_by.get(&worker).into_iter().flatten().rev() {
+            let belief = &mut self.state.facts.beliefs[place];
             if belief.ended.is_none() {
                 belief.ended = Some((at, loss));
                 belief.end_record = id;

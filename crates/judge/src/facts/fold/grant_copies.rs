@@ -9,6 +9,7 @@ use crate::facts::{Deadline, DeadlineBy, Ending, GrantCopy};
 use actors::types::SimTypes;
 
 /// Copies of one grant.
+#[derive(Clone)]
 pub(super) struct GrantCopies {
     granted: Granted,
     by_server: Map<ProcessId, Deadline>,
@@ -47,7 +48,7 @@ impl Fold<'_> {
         let deadline = self.deadline(id, record, deadline, DeadlineBy::Grant);
         let key = (granted.lock.clone(), granted.grant);
         let quorum = self.topology.grant_quorum;
-        let copies = self.copies.entry(key.clone()).or_insert_with(|| GrantCopies {
+        let copies = self.state.copies.entry(key.clone()).or_insert_with(|| GrantCopies {
             granted: granted.clone(),
             by_server: Map::new(),
             facts: Vec::new(),
@@ -56,15 +57,15 @@ impl Fold<'_> {
         let until = deadline.until;
         if copies.by_server.insert(record.process, deadline).is_none() {
             let (server, worker) = (record.process, self.topology.lock_owner(granted.holder));
-            copies.facts.push(self.facts.grant_copies.len());
+            copies.facts.push(self.state.facts.grant_copies.len());
             let copy = GrantCopy { server, worker, grant: granted.grant.0, from: record.at, until };
-            self.facts.grant_copies.push(copy);
+            self.state.facts.grant_copies.push(copy);
         }
-        copies.end_copy(record.process, until, &mut self.facts.grant_copies);
+        copies.end_copy(record.process, until, &mut self.state.facts.grant_copies);
         if copies.index.is_none() && copies.by_server.len() == quorum {
             let (granted, deadline) = (copies.granted.clone(), copies.deadline(quorum));
             let index = self.granted(id, record, &granted, deadline);
-            if let Some(copies) = self.copies.get_mut(&key) {
+            if let Some(copies) = self.state.copies.get_mut(&key) {
                 copies.index = index;
             }
         }
@@ -72,13 +73,17 @@ impl Fold<'_> {
 
     pub(super) fn copy_renewed(&mut self, server: ProcessId, lease: LeaseId, renewed: &Deadline) {
         let quorum = self.topology.grant_quorum;
-        for copies in
-            self.copies.iter_mut().map(|(_, copies)| copies).filter(|copies| copies.granted.lease == lease)
+        for copies in self
+            .state
+            .copies
+            .iter_mut()
+            .map(|(_, copies)| copies)
+            .filter(|copies| copies.granted.lease == lease)
         {
             copies.by_server.insert(server, renewed.clone());
-            copies.end_copy(server, renewed.until, &mut self.facts.grant_copies);
+            copies.end_copy(server, renewed.until, &mut self.state.facts.grant_copies);
             let (Some(index), Some(deadline)) = (copies.index, copies.deadline(quorum)) else { continue };
-            let lease = &mut self.facts.leases[index];
+            let lease = &mut self.state.facts.leases[index];
             if lease.ended.is_none() && lease.deadlines.last().is_none_or(|last| last.until != deadline.until)
             {
                 lease.deadlines.push(Deadline { set: renewed.set, record: renewed.record, ..deadline });
@@ -94,8 +99,8 @@ impl Fold<'_> {
         how: Freed,
     ) {
         let ending = super::locks::ending(how);
-        if let Some(copies) = self.copies.get_mut(&(lock.clone(), grant)) {
-            copies.remove(record, &mut self.facts.grant_copies);
+        if let Some(copies) = self.state.copies.get_mut(&(lock.clone(), grant)) {
+            copies.remove(record, &mut self.state.facts.grant_copies);
         }
         self.end_invalid_grants(id, record, ending);
     }
@@ -103,12 +108,13 @@ impl Fold<'_> {
     /// Removes the copies that a restarted server no longer has.
     pub(super) fn copies_forgotten(&mut self, id: RecordId, record: &Record<SimTypes>, knows: &[LeaseId]) {
         for copies in self
+            .state
             .copies
             .iter_mut()
             .map(|(_, copies)| copies)
             .filter(|copies| !knows.contains(&copies.granted.lease))
         {
-            copies.remove(record, &mut self.facts.grant_copies);
+            copies.remove(record, &mut self.state.facts.grant_copies);
         }
         self.end_invalid_grants(id, record, Ending::Forgotten);
         self.move_copies(record.process, &mut |fold, deadline| fold.watched_again(deadline, record.at));
@@ -120,33 +126,33 @@ impl Fold<'_> {
         server: ProcessId,
         end: &mut dyn FnMut(&mut Self, &Deadline) -> SimTime,
     ) {
-        let mut all = std::mem::replace(&mut self.copies, Map::new());
+        let mut all = std::mem::replace(&mut self.state.copies, Map::new());
         for (_, copies) in all.iter_mut() {
             let Some(deadline) = copies.by_server.get_mut(&server) else { continue };
             let until = end(self, deadline);
             if std::mem::replace(&mut deadline.until, until) == until {
                 continue;
             }
-            copies.end_copy(server, until, &mut self.facts.grant_copies);
-            if let Some(lease) = copies.index.map(|index| &mut self.facts.leases[index])
+            copies.end_copy(server, until, &mut self.state.facts.grant_copies);
+            if let Some(lease) = copies.index.map(|index| &mut self.state.facts.leases[index])
                 && let (None, Some(last)) = (lease.ended, lease.deadlines.last_mut())
                 && let Some(deadline) = copies.deadline(self.topology.grant_quorum)
             {
                 *last = Deadline { set: last.set, record: last.record, ..deadline };
             }
         }
-        self.copies = all;
+        self.state.copies = all;
     }
 
     /// Ends the grants that have too few copies left.
     fn end_invalid_grants(&mut self, id: RecordId, record: &Record<SimTypes>, ending: Ending) {
         let quorum = self.topology.grant_quorum;
-        let few = self.copies.values().filter(|copies| copies.by_server.len() < quorum);
+        let few = self.state.copies.values().filter(|copies| copies.by_server.len() < quorum);
         let places: Vec<usize> = few.filter_map(|copies| copies.index).collect();
         for index in places {
             self.end_lease(index, id, record, ending);
         }
         // A grant without copies is not needed any more.
-        self.copies.retain(|_, copies| !copies.by_server.is_empty());
+        self.state.copies.retain(|_, copies| !copies.by_server.is_empty());
     }
 }

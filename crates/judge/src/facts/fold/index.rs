@@ -8,7 +8,7 @@ use locks::{GrantId, Key, LeaseId};
 use crate::facts::{Belief, Facts, Lease};
 
 /// Positions in the fact lists of leases, beliefs, waits and terms.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct FactIndex {
     /// Recorded grants. A new leader announces the grants in its log again.
     pub(super) announced: BTreeSet<(LeaseId, GrantId, Key)>,
@@ -53,6 +53,15 @@ impl FactIndex {
             |&&index: &&usize| facts.beliefs[index].grant == grant && *facts.beliefs[index].lock == *lock;
         of_worker.iter().rev().find(is_it).copied()
     }
+}
+
+/// Removes what follows from the facts as a whole, so that the fold can go on.
+pub(super) fn unlink(facts: &mut Facts) {
+    for lease in &mut facts.leases {
+        lease.beliefs.clear();
+        lease.kept_since = None;
+    }
+    facts.beliefs.iter_mut().for_each(|belief| belief.lease = None);
 }
 
 /// Connects each belief with its lease: the last lease with the same grant id that was granted

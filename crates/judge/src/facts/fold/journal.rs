@@ -12,7 +12,7 @@ use actors::types::SimTypes;
 type Nodes = Map<ProcessId, ()>;
 
 /// Answers of a journal's nodes.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Journal {
     /// Nodes that promised each epoch.
     promised: Map<u32, Nodes>,
@@ -39,7 +39,7 @@ impl Fold<'_> {
         let Some((store, nodes)) = self.topology.journal_of(record.process) else { return };
         let (node, quorum) = (record.process, majority(nodes.len()));
         let spare = nodes.len() - quorum;
-        let journal = self.journals.entry(store).or_default();
+        let journal = self.state.journals.entry(store).or_default();
         match *note {
             Note::Promised(epoch) => {
                 journal.promised.entry(epoch).or_default().insert(node, ());
@@ -82,9 +82,9 @@ impl Fold<'_> {
         (by, request_id): (ProcessId, u32),
         tail: &Tail,
     ) {
-        let journal = self.journals.entry(store).or_default();
+        let journal = self.state.journals.entry(store).or_default();
         let before = journal.written.last().map_or(0, |((txid, _), ())| *txid);
-        self.facts.lost_writes += u64::from(before.saturating_sub(tail.txid));
+        self.state.facts.lost_writes += u64::from(before.saturating_sub(tail.txid));
         journal.written.retain(|(txid, _), ()| *txid <= tail.txid);
         let Some(last) =
             tail.last.filter(|_| journal.written.insert((tail.txid, tail.written), ()).is_none())

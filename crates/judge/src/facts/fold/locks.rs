@@ -63,7 +63,7 @@ impl Fold<'_> {
                 self.freed(id, record, lock, *grant, (ending(*how), *revision));
             }
             &N::Message { ref lock, change } => {
-                self.facts.messages.push(MessageStep {
+                self.state.facts.messages.push(MessageStep {
                     at,
                     queue: process,
                     lock: lock.clone(),
@@ -85,7 +85,7 @@ impl Fold<'_> {
             }
             N::KeyWritten { .. } => {}
             N::ReadServed { to, id: asked, revision } => {
-                let acked = self.acked_when_sent.get(*to, *asked).copied().unwrap_or(0);
+                let acked = self.state.acked_when_sent.get(*to, *asked).copied().unwrap_or(0);
                 self.incident(id, at, *to, IncidentKind::Read { from: process, stale: *revision < acked });
             }
             N::AcquireStarted { lock } => self.acquire_started(process, lock, at),
@@ -93,8 +93,8 @@ impl Fold<'_> {
             N::Acquired(holds) => {
                 self.lock_wait_ends(process, at);
                 let stop = holds.stop.map(|stop| self.stop(id, record, holds.sent, stop));
-                self.index.believed_by.entry(process).or_default().push(self.facts.beliefs.len());
-                self.facts.beliefs.push(Belief {
+                self.state.index.believed_by.entry(process).or_default().push(self.state.facts.beliefs.len());
+                self.state.facts.beliefs.push(Belief {
                     lock: holds.lock.clone(),
                     worker: process,
                     grant: holds.grant.0,
@@ -215,17 +215,17 @@ impl Fold<'_> {
     ) -> Option<usize> {
         // A new leader announces the grants in its log again. A service restored from a backup can
         // reuse grant ids, but not lease ids.
-        let is_new = self.index.announced.insert((granted.lease, granted.grant, granted.lock.clone()));
+        let is_new = self.state.index.announced.insert((granted.lease, granted.grant, granted.lock.clone()));
         if !is_new && !self.is_granted_anew(granted) {
             return None;
         }
-        let place = self.facts.leases.len();
+        let place = self.state.facts.leases.len();
         let worker = self.topology.lock_owner(granted.holder);
-        self.index.lease_records.push((granted.lease, record.process));
-        self.index.open.push(place);
-        self.index.newest.insert(granted.lock.clone(), place);
-        self.index.granted_to.entry(worker).or_default().push(place);
-        self.facts.leases.push(Lease {
+        self.state.index.lease_records.push((granted.lease, record.process));
+        self.state.index.open.push(place);
+        self.state.index.newest.insert(granted.lock.clone(), place);
+        self.state.index.granted_to.entry(worker).or_default().push(place);
+        self.state.facts.leases.push(Lease {
             lock: granted.lock.clone(),
             worker,
             grant: granted.grant.0,
@@ -246,20 +246,20 @@ impl Fold<'_> {
     /// Returns true if a client has repeated its request, and the first grant for it has ended without reaching the worker.
     fn is_granted_anew(&self, Granted { holder, lock, grant, .. }: &Granted) -> bool {
         let worker = self.topology.lock_owner(*holder);
-        let first = self.index.lease_of(&self.facts, worker, lock, grant.0);
+        let first = self.state.index.lease_of(&self.state.facts, worker, lock, grant.0);
         let replays_log = matches!(self.topology.shape, Shape::ReplicatedLog { .. });
         !replays_log
-            && first.is_some_and(|first| self.facts.leases[first].ended.is_some())
-            && self.index.belief_of(&self.facts, worker, lock, grant.0).is_none()
+            && first.is_some_and(|first| self.state.facts.leases[first].ended.is_some())
+            && self.state.index.belief_of(&self.state.facts, worker, lock, grant.0).is_none()
     }
 
     /// Sets the deadline of all open grants under a lease.
     pub(super) fn set_deadline(&mut self, lease: LeaseId, deadline: &Deadline) {
-        for &place in &self.index.open {
-            let (of, server) = &mut self.index.lease_records[place];
+        for &place in &self.state.index.open {
+            let (of, server) = &mut self.state.index.lease_records[place];
             if *of == lease {
                 *server = deadline.server;
-                self.facts.leases[place].deadlines.push(deadline.clone());
+                self.state.facts.leases[place].deadlines.push(deadline.clone());
             }
         }
     }
@@ -293,13 +293,13 @@ impl Fold<'_> {
         record: &Record<SimTypes>,
         knows: impl Iterator<Item = &'l LeaseId>,
     ) {
-        let newest = self.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
+        let newest = self.state.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
         // A region of a global table is, like a deposed leader, responsible only for its own grants.
         let is_region = self.topology.shape == Shape::SingleRecord && self.topology.only_server().is_none();
         let is_deposed = is_region || newest.is_some_and(|leader_term| leader_term.process != record.process);
         let known: Vec<&LeaseId> = knows.collect();
-        for place in self.index.open.clone() {
-            let (lease, server) = &mut self.index.lease_records[place];
+        for place in self.state.index.open.clone() {
+            let (lease, server) = &mut self.state.index.lease_records[place];
             if known.contains(&&*lease) {
                 if !is_deposed {
                     *server = record.process;
@@ -307,7 +307,7 @@ impl Fold<'_> {
                 }
             // A deposed server can lose only the grants that it still kept itself.
             } else if !is_deposed || *server == record.process {
-                let is_used_on_connection = self.is_used_on_its_connection(&self.facts.leases[place]);
+                let is_used_on_connection = self.is_used_on_its_connection(&self.state.facts.leases[place]);
                 let how = if is_used_on_connection { Ending::Disconnected } else { Ending::Forgotten };
                 self.end_lease(place, id, record, how);
             }
@@ -331,11 +331,11 @@ impl Fold<'_> {
         record: &Record<SimTypes>,
         how: Ending,
     ) -> bool {
-        let Some(lease) = self.facts.leases.get_mut(place).filter(|lease| lease.ended.is_none()) else {
+        let Some(lease) = self.state.facts.leases.get_mut(place).filter(|lease| lease.ended.is_none()) else {
             return false;
         };
         lease.ended = Some((record.at, how));
-        self.index.open.retain(|open| *open != place);
+        self.state.index.open.retain(|open| *open != place);
         (lease.end_record, lease.ended_by) = (id, record.process);
         true
     }
@@ -349,18 +349,18 @@ impl Fold<'_> {
         (how, revision): (Ending, Option<u64>),
     ) {
         let is_it = |&&place: &&usize| {
-            let lease = &self.facts.leases[place];
+            let lease = &self.state.facts.leases[place];
             lease.lock == *lock && lease.grant == grant.0
         };
-        let place = self.index.open.iter().rev().find(is_it).copied();
+        let place = self.state.index.open.iter().rev().find(is_it).copied();
         if let Some(place) = place.filter(|&place| self.end_lease(place, id, record, how)) {
-            self.facts.leases[place].end_revision = revision;
+            self.state.facts.leases[place].end_revision = revision;
         }
     }
 
     fn last_belief(&mut self, worker: ProcessId, lock: &locks::Key, grant: GrantId) -> Option<&mut Belief> {
-        let place = self.index.belief_of(&self.facts, worker, lock, grant.0)?;
-        self.facts.beliefs.get_mut(place)
+        let place = self.state.index.belief_of(&self.state.facts, worker, lock, grant.0)?;
+        self.state.facts.beliefs.get_mut(place)
     }
 
     fn open_belief(&mut self, worker: ProcessId, lock: &locks::Key, grant: GrantId) -> Option<&mut Belief> {
@@ -372,32 +372,32 @@ impl Fold<'_> {
     /// the lease from there.
     pub(super) fn lock_held(&mut self, id: RecordId, record: &Record<SimTypes>, msg: &locks::Msg) {
         let worker = self.topology.lock_owner(record.process);
-        let Some(&wait) = self.index.waits.get(&worker).and_then(|waits| waits.last()) else { return };
-        let lock = &self.facts.lock_waits[wait].lock;
-        let leases = &self.facts.leases;
+        let Some(&wait) = self.state.index.waits.get(&worker).and_then(|waits| waits.last()) else { return };
+        let lock = &self.state.facts.lock_waits[wait].lock;
+        let leases = &self.state.facts.leases;
         let is_held = |&&place: &&usize| leases[place].lock == *lock && leases[place].worker != worker;
-        let Some(&lease) = self.index.open.iter().rev().find(is_held) else { return };
+        let Some(&lease) = self.state.index.open.iter().rev().find(is_held) else { return };
         let version = match msg.request_id().and_then(|id| msg.holder_state(id)) {
             Some(HolderState::Recorded { version, .. }) => Some(version),
             _ => None,
         };
         let what =
             IncidentKind::LockHeld { wait, holder: leases[lease].worker, is_record: version.is_some() };
-        if self.seen_records.insert(worker, (wait, version)) != Some((wait, version)) {
+        if self.state.seen_records.insert(worker, (wait, version)) != Some((wait, version)) {
             self.incident(id, record.at, worker, what);
         }
     }
 
     fn acquire_started(&mut self, worker: ProcessId, lock: &locks::Key, at: SimTime) {
-        let mut open = self.index.waits.get(&worker).into_iter().flatten();
-        let wait =
-            open.find_map(|&place| Some(&self.facts.lock_waits[place]).filter(|wait| wait.lock == *lock));
+        let mut open = self.state.index.waits.get(&worker).into_iter().flatten();
+        let wait = open
+            .find_map(|&place| Some(&self.state.facts.lock_waits[place]).filter(|wait| wait.lock == *lock));
         match wait {
             None => self.lock_wait_begins(worker, lock, at, false),
             // The hold has ended since. Its lease is still in the way if the client has only left it.
             Some(wait) if wait.is_for_own_lock && wait.from < at => {
                 let last =
-                    self.facts.beliefs.iter().rfind(|last| last.worker == worker && last.lock == *lock);
+                    self.state.facts.beliefs.iter().rfind(|last| last.worker == worker && last.lock == *lock);
                 let is_left = last.is_some_and(|last| matches!(last.ended, Some((_, Loss::Abandoned))));
                 self.lock_wait_ends(worker, at);
                 self.lock_wait_begins(worker, lock, at, is_left);
@@ -414,8 +414,8 @@ impl Fold<'_> {
         from: SimTime,
         is_for_own_lock: bool,
     ) {
-        self.index.waits.entry(worker).or_default().push(self.facts.lock_waits.len());
-        self.facts.lock_waits.push(LockWait {
+        self.state.index.waits.entry(worker).or_default().push(self.state.facts.lock_waits.len());
+        self.state.facts.lock_waits.push(LockWait {
             lock: lock.clone(),
             worker,
             from,
@@ -425,8 +425,8 @@ impl Fold<'_> {
     }
 
     pub(super) fn lock_wait_ends(&mut self, worker: ProcessId, at: SimTime) {
-        for place in self.index.waits.remove(&worker).unwrap_or_default() {
-            self.facts.lock_waits[place].until = Some(at);
+        for place in self.state.index.waits.remove(&worker).unwrap_or_default() {
+            self.state.facts.lock_waits[place].until = Some(at);
         }
     }
 }

@@ -14,6 +14,8 @@ mod store_waits;
 mod stores;
 mod work;
 
+use std::fmt;
+
 use ::locks::{GrantId, Key};
 use ::stores::Op;
 use document::model::{Expiry, Scenario};
@@ -35,44 +37,9 @@ use actors::types::{Msg, Note, SimTypes, Write};
 
 /// Derives the facts of a run of this scenario.
 pub fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) -> Facts {
-    let mut fold = Fold {
-        expiry: scenario.lock.expiry(),
-        pauses_before_send: pauses::pauses_before_send(scenario),
-        taken_early: Vec::new(),
-        trace,
-        topology,
-        clocks: Clocks::new(trace),
-        facts: Facts::default(),
-        index: FactIndex::default(),
-        copies: Map::new(),
-        unwatched: Map::new(),
-        asked: RequestMap::new(),
-        open_requests: Map::new(),
-        applied: Map::new(),
-        touched: Map::new(),
-        acked: Map::new(),
-        acked_since_boot: Map::new(),
-        versions: Map::new(),
-        acked_when_sent: RequestMap::new(),
-        last_grant: LastEvent::default(),
-        last_decisions: Map::new(),
-        without_sidecar: Map::new(),
-        restored: Map::new(),
-        journals: Map::new(),
-        entries: Map::new(),
-        seen_records: Map::new(),
-    };
-    fold.wrong_clocks();
-    fold.first_leader();
-    for (index, record) in trace.records().iter().enumerate() {
-        let id = RecordId(index as u32);
-        if !fold.taken_early.contains(&id) {
-            fold.take(id, record);
-        }
-    }
-    index::link(&mut fold.facts);
-    fold.facts.find_minimum_holds(scenario, topology);
-    fold.facts
+    let mut state = FoldState::default();
+    state.update(trace, topology, scenario);
+    state.into_facts()
 }
 
 /// Reports if [`facts_of`] reads a record for the verdict. The others are only causes.
@@ -87,17 +54,20 @@ pub(crate) fn needed_for_verdict(what: &RecordKind<SimTypes>, cause: RecordId) -
 }
 
 /// A request to a store.
+#[derive(Clone)]
 struct SentRequest {
     sent: SimTime,
     under: Option<u64>,
 }
 
-struct Fold<'a> {
-    trace: &'a Trace<SimTypes>,
-    topology: &'a Topology,
-    clocks: Clocks<'a>,
-    expiry: Expiry,
-    pauses_before_send: Vec<FaultId>,
+/// The facts of the first records of a trace, with all that is needed to take the next ones.
+#[derive(Clone, Default)]
+pub(crate) struct FoldState {
+    /// Numbers of the records and of the clock segments that it has taken.
+    records: usize,
+    clock_segments: usize,
+    /// True if a record has looked ahead to the end of the trace, so that a later record can change its facts.
+    is_provisional: bool,
     /// Notes that a pause has held back, and that were taken with their input.
     taken_early: Vec<RecordId>,
     facts: Facts,
@@ -138,6 +108,69 @@ struct Fold<'a> {
     seen_records: Map<ProcessId, (usize, Option<u64>)>,
 }
 
+impl FoldState {
+    /// Returns false if the facts of the records so far have to be derived again. A new segment of a clock moves the
+    /// deadlines that were set before it.
+    pub(crate) fn can_continue(&self, trace: &Trace<SimTypes>) -> bool {
+        !self.is_provisional && self.clock_segments == trace.clocks().len()
+    }
+
+    /// Takes the records that a trace has gained since the last call.
+    pub(crate) fn update(&mut self, trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) {
+        if !self.can_continue(trace) {
+            *self = Self::default();
+        }
+        let first = self.records;
+        (self.records, self.clock_segments) = (trace.records().len(), trace.clocks().len());
+        index::unlink(&mut self.facts);
+        let mut fold = Fold {
+            trace,
+            topology,
+            clocks: Clocks::new(trace),
+            expiry: scenario.lock.expiry(),
+            pauses_before_send: pauses::pauses_before_send(scenario),
+            state: self,
+        };
+        fold.wrong_clocks();
+        if first == 0 {
+            fold.first_leader();
+        }
+        for (index, record) in trace.records().iter().enumerate().skip(first) {
+            let id = RecordId(index as u32);
+            if !fold.state.taken_early.contains(&id) {
+                fold.take(id, record);
+            }
+        }
+        // The first leader's term looks at all records of the first instant.
+        self.is_provisional |= trace.records().last().is_none_or(|last| last.at.display_micros() == 0);
+        index::link(&mut self.facts);
+        self.facts.find_minimum_holds(scenario, topology);
+    }
+
+    pub(crate) fn facts(&self) -> &Facts {
+        &self.facts
+    }
+
+    pub(crate) fn into_facts(self) -> Facts {
+        self.facts
+    }
+}
+
+impl fmt::Debug for FoldState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("FoldState").field("records", &self.records).finish_non_exhaustive()
+    }
+}
+
+struct Fold<'a> {
+    trace: &'a Trace<SimTypes>,
+    topology: &'a Topology,
+    clocks: Clocks<'a>,
+    expiry: Expiry,
+    pauses_before_send: Vec<FaultId>,
+    state: &'a mut FoldState,
+}
+
 /// Key of the lock service in maps by store.
 const SERVICE: ProcessId = ProcessId::NONE;
 
@@ -160,8 +193,8 @@ impl Fold<'_> {
             RecordKind::Persisted(Write::Store(change)) => self.stored(id, record, change),
             RecordKind::Sent { msg: Msg::Lock(msg), .. } => {
                 if let Some(id) = msg.sent_request_id() {
-                    let acked = self.acked.get(&SERVICE).copied().unwrap_or(0);
-                    self.acked_when_sent.insert(record.process, id, acked);
+                    let acked = self.state.acked.get(&SERVICE).copied().unwrap_or(0);
+                    self.state.acked_when_sent.insert(record.process, id, acked);
                 }
             }
             RecordKind::Sent { msg: Msg::Sidecar(msg), .. } => self.sidecar_request(id, record, msg),
@@ -169,7 +202,7 @@ impl Fold<'_> {
                 msg: Msg::Store(::stores::Msg::Request { id, op: Op::Requeue(_) }), ..
             } => {
                 // Sweepers do not announce their requests, and act without a grant.
-                self.asked.insert(
+                self.state.asked.insert(
                     record.process,
                     u64::from(*id),
                     SentRequest { sent: record.at, under: None },
@@ -186,12 +219,12 @@ impl Fold<'_> {
     fn compare_order(&mut self, record: &Record<SimTypes>) {
         match &record.what {
             RecordKind::Noted(Note::Lock(::locks::Note::Granted(_))) => {
-                self.last_grant.happens(record.at);
-                self.last_decisions.values().for_each(|last| last.precedes(record.at));
+                self.state.last_grant.happens(record.at);
+                self.state.last_decisions.values().for_each(|last| last.precedes(record.at));
             }
             RecordKind::Noted(Note::Store(_)) => {
-                self.last_decisions.entry(record.process).or_default().happens(record.at);
-                self.last_grant.precedes(record.at);
+                self.state.last_decisions.entry(record.process).or_default().happens(record.at);
+                self.state.last_grant.precedes(record.at);
             }
             _ => {}
         }
@@ -201,17 +234,18 @@ impl Fold<'_> {
         if what.ends_pass() || matches!(what, IncidentKind::ShutsDown { .. }) {
             self.request_ends(process, at);
         }
-        self.facts.incidents.push(Incident { at, process, what, record });
+        self.state.facts.incidents.push(Incident { at, process, what, record });
     }
 
     fn wrong_clocks(&mut self) {
+        self.state.facts.wrong_clocks.clear();
         for (host, offset, drift_ppm) in self.clocks.wrong() {
             let is_on_host = |record: &Record<SimTypes>| {
                 record.process != ProcessId::NONE && self.topology.host_of(record.process) == host
             };
             if let Some(first) = self.trace.records().iter().position(is_on_host) {
                 let record = RecordId(first as u32);
-                self.facts.wrong_clocks.push(WrongClock { host, offset, drift_ppm, record });
+                self.state.facts.wrong_clocks.push(WrongClock { host, offset, drift_ppm, record });
             }
         }
     }
@@ -230,7 +264,7 @@ impl Fold<'_> {
         match msg {
             Msg::Lock(msg) => {
                 if let Some(revision) = msg.acked_revision() {
-                    let acked = self.acked.entry(SERVICE).or_default();
+                    let acked = self.state.acked.entry(SERVICE).or_default();
                     *acked = (*acked).max(revision);
                 }
                 if msg.is_taken() {
@@ -243,9 +277,9 @@ impl Fold<'_> {
                 }
                 if let ::stores::Answer::Accepted(before) = &**answer {
                     // An answer to a statement does not mean that its transaction is committed.
-                    let is = self.versions.get(from).copied().unwrap_or(0);
+                    let is = self.state.versions.get(from).copied().unwrap_or(0);
                     let told = (u64::from(before.version) + 1).min(is);
-                    for acked in [&mut self.acked, &mut self.acked_since_boot] {
+                    for acked in [&mut self.state.acked, &mut self.state.acked_since_boot] {
                         let acked = acked.entry(*from).or_default();
                         *acked = (*acked).max(told);
                     }
@@ -254,7 +288,7 @@ impl Fold<'_> {
             Msg::Heartbeat | Msg::Terminate => {}
             Msg::Sidecar(msg) => {
                 if matches!(**msg, SidecarMsg::Restarted)
-                    && self.without_sidecar.remove(&record.process).is_some()
+                    && self.state.without_sidecar.remove(&record.process).is_some()
                 {
                     self.beliefs_end(id, record.at, record.process, Loss::Crashed);
                 }

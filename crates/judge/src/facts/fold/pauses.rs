@@ -27,7 +27,7 @@ impl Fold<'_> {
     pub(super) fn stop_at_input(&mut self, id: RecordId, input: &Record<SimTypes>) {
         let mut is_stopped = false;
         for fault in &self.pauses_before_send {
-            let (blocks, host) = (&mut self.facts.blocks, self.topology.host_of(input.process));
+            let (blocks, host) = (&mut self.state.facts.blocks, self.topology.host_of(input.process));
             let Some(place) = blocks.iter().position(|block| block.fault == *fault) else { continue };
             if blocks[place].until.is_none() && blocks[place].affects(input.process, host) {
                 // Blocks stay in order of their starts.
@@ -45,10 +45,13 @@ impl Fold<'_> {
     /// Takes a check that the pause holds back, and the notes that lead to it, at the time of their input.
     fn take_held_check(&mut self, id: RecordId, input: &Record<SimTypes>) {
         let later = self.trace.records().iter().zip(0..).skip(id.0 as usize + 1);
-        let until_next_input = later.take_while(|(next, _)| {
-            next.process != input.process || !matches!(next.what, RecordKind::Input(_)) || next.at == input.at
-        });
-        let notes: Vec<_> = until_next_input
+        let is_next_input = |(next, _): &(&Record<SimTypes>, u32)| {
+            next.process == input.process && matches!(next.what, RecordKind::Input(_)) && next.at != input.at
+        };
+        let count = later.clone().position(|next| is_next_input(&next));
+        self.state.is_provisional |= count.is_none();
+        let notes: Vec<_> = later
+            .take(count.unwrap_or(usize::MAX))
             .filter(|(note, _)| note.cause == id && matches!(note.what, RecordKind::Noted(_)))
             .collect();
         let last_check = notes.iter().rposition(|(note, _)| {
@@ -57,7 +60,7 @@ impl Fold<'_> {
         let Some(last_check) = last_check else { return };
         for &(note, index) in &notes[..=last_check] {
             self.take(id, &Record { at: input.at, ..note.clone() });
-            self.taken_early.push(RecordId(index));
+            self.state.taken_early.push(RecordId(index));
         }
     }
 }

@@ -4,13 +4,16 @@
 use kernel::{Map, ProcessId};
 
 /// Data of each request.
+#[derive(Clone)]
 pub(super) struct RequestMap<T>(Map<ProcessId, Map<u64, T>>);
 
-impl<T> RequestMap<T> {
-    pub(super) fn new() -> Self {
+impl<T> Default for RequestMap<T> {
+    fn default() -> Self {
         Self(Map::new())
     }
+}
 
+impl<T> RequestMap<T> {
     pub(super) fn insert(&mut self, process: ProcessId, number: u64, known: T) {
         self.0.entry(process).or_default().insert(number, known);
     }

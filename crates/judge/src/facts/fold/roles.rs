@@ -18,11 +18,11 @@ impl Fold<'_> {
     pub(super) fn raft(&mut self, id: RecordId, record: &Record<SimTypes>, note: &raft::Note) {
         let Record { at, process, .. } = *record;
         match *note {
-            raft::Note::Campaigns { term, .. } => match self.index.campaigns.get(&process) {
-                Some(&open) => self.facts.campaigns[open].term = term,
+            raft::Note::Campaigns { term, .. } => match self.state.index.campaigns.get(&process) {
+                Some(&open) => self.state.facts.campaigns[open].term = term,
                 None => {
-                    self.index.campaigns.insert(process, self.facts.campaigns.len());
-                    self.facts.campaigns.push(Campaign { process, term, from: at, until: None });
+                    self.state.index.campaigns.insert(process, self.state.facts.campaigns.len());
+                    self.state.facts.campaigns.push(Campaign { process, term, from: at, until: None });
                 }
             },
             raft::Note::BecameLeader { term } => self.leader_term(id, record, term),
@@ -45,8 +45,8 @@ impl Fold<'_> {
     /// that restarts leads again in its old one.
     pub(super) fn leader_term(&mut self, id: RecordId, record: &Record<SimTypes>, term: u64) {
         let Record { at, process, .. } = *record;
-        let open = self.index.leader_terms.get(&process);
-        if open.is_none_or(|&open| self.facts.leader_terms[open].term != term) {
+        let open = self.state.index.leader_terms.get(&process);
+        if open.is_none_or(|&open| self.state.facts.leader_terms[open].term != term) {
             self.leader_term_ends(process, at);
             self.campaign_ends(process, at);
             self.leader_term_begins(LeaderTerm { process, term, from: at, until: None, record: id });
@@ -54,19 +54,19 @@ impl Fold<'_> {
     }
 
     fn leader_term_begins(&mut self, leader_term: LeaderTerm) {
-        self.index.leader_terms.insert(leader_term.process, self.facts.leader_terms.len());
-        self.facts.leader_terms.push(leader_term);
+        self.state.index.leader_terms.insert(leader_term.process, self.state.facts.leader_terms.len());
+        self.state.facts.leader_terms.push(leader_term);
     }
 
     pub(super) fn leader_term_ends(&mut self, process: ProcessId, at: SimTime) {
-        if let Some(place) = self.index.leader_terms.remove(&process) {
-            self.facts.leader_terms[place].until = Some(at);
+        if let Some(place) = self.state.index.leader_terms.remove(&process) {
+            self.state.facts.leader_terms[place].until = Some(at);
         }
     }
 
     pub(super) fn campaign_ends(&mut self, process: ProcessId, at: SimTime) {
-        if let Some(place) = self.index.campaigns.remove(&process) {
-            self.facts.campaigns[place].until = Some(at);
+        if let Some(place) = self.state.index.campaigns.remove(&process) {
+            self.state.facts.campaigns[place].until = Some(at);
         }
     }
 }

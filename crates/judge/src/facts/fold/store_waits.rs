@@ -7,6 +7,7 @@ use super::Fold;
 use crate::facts::StoreWait;
 
 /// A request without an answer.
+#[derive(Clone)]
 pub(super) struct OpenRequest {
     store: ProcessId,
     from: SimTime,
@@ -20,14 +21,14 @@ pub(super) struct OpenRequest {
 
 impl Fold<'_> {
     pub(super) fn request_begins(&mut self, worker: ProcessId, store: ProcessId, at: SimTime) {
-        if self.open_requests.get(&worker).is_some_and(|open| open.is_sent) {
+        if self.state.open_requests.get(&worker).is_some_and(|open| open.is_sent) {
             self.wait_begins(worker);
-            if let Some(wait) = self.open_requests.get(&worker).and_then(|open| open.wait) {
-                self.facts.store_waits[wait].is_repeated = true;
+            if let Some(wait) = self.state.open_requests.get(&worker).and_then(|open| open.wait) {
+                self.state.facts.store_waits[wait].is_repeated = true;
             }
         } else {
             let open = OpenRequest { store, from: at, is_sent: false, is_due: false, wait: None };
-            self.open_requests.insert(worker, open);
+            self.state.open_requests.insert(worker, open);
         }
     }
 
@@ -39,7 +40,7 @@ impl Fold<'_> {
         msg: &::stores::Msg,
         delivery: Delivery,
     ) {
-        if let Some(open) = self.open_requests.get_mut(&record.process) {
+        if let Some(open) = self.state.open_requests.get_mut(&record.process) {
             open.is_sent = true;
         }
         let (worker, is_due) = match msg {
@@ -48,7 +49,7 @@ impl Fold<'_> {
             // A journal needs only a majority, and nobody waits for a fence.
             ::stores::Msg::Journal(_) | ::stores::Msg::Fence(_) => return,
         };
-        let Some(open) = self.open_requests.get_mut(&worker) else { return };
+        let Some(open) = self.state.open_requests.get_mut(&worker) else { return };
         open.is_due = is_due;
         let is_lost = !matches!(delivery, Delivery::Arrives(_) | Delivery::ArrivesTwice(..));
         if is_lost || (is_due && self.is_stopped(to, record.at)) {
@@ -60,6 +61,7 @@ impl Fold<'_> {
     pub(super) fn wait_for_stopped_stores(&mut self, at: SimTime) {
         let is_held_up = |open: &OpenRequest| open.is_due && self.is_stopped(open.store, at);
         let waiting: Vec<ProcessId> = self
+            .state
             .open_requests
             .iter()
             .filter(|(_, open)| is_held_up(open))
@@ -71,15 +73,15 @@ impl Fold<'_> {
     }
 
     fn is_stopped(&self, store: ProcessId, at: SimTime) -> bool {
-        self.facts.in_force(store, at, self.topology).any(|fault| fault.kind.stops_processes())
+        self.state.facts.in_force(store, at, self.topology).any(|fault| fault.kind.stops_processes())
     }
 
     fn wait_begins(&mut self, worker: ProcessId) {
-        if let Some(open) = self.open_requests.get_mut(&worker)
+        if let Some(open) = self.state.open_requests.get_mut(&worker)
             && open.wait.is_none()
         {
-            open.wait = Some(self.facts.store_waits.len());
-            self.facts.store_waits.push(StoreWait {
+            open.wait = Some(self.state.facts.store_waits.len());
+            self.state.facts.store_waits.push(StoreWait {
                 worker,
                 store: open.store,
                 from: open.from,
@@ -90,8 +92,8 @@ impl Fold<'_> {
     }
 
     pub(super) fn request_ends(&mut self, worker: ProcessId, at: SimTime) {
-        if let Some(wait) = self.open_requests.remove(&worker).and_then(|open| open.wait) {
-            self.facts.store_waits[wait].until = Some(at);
+        if let Some(wait) = self.state.open_requests.remove(&worker).and_then(|open| open.wait) {
+            self.state.facts.store_waits[wait].until = Some(at);
         }
     }
 }

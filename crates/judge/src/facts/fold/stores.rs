@@ -9,6 +9,7 @@ use crate::facts::{EntryKind, ExpiredEntry, IncidentKind, Part, RowStep, Write, 
 use actors::types::SimTypes;
 
 /// Entry of a store that has a lifetime.
+#[derive(Clone)]
 pub(super) struct StoredEntry {
     kind: EntryKind,
     /// Time at which the entry expires.
@@ -31,21 +32,33 @@ impl Fold<'_> {
             }
         };
         let until = self.clocks.when(self.host(store), at, ClockReading::Wall(expires_at));
-        let before = self.entries.insert((store, key), StoredEntry { kind, until, record: id });
+        let before = self.state.entries.insert((store, key), StoredEntry { kind, until, record: id });
         // A claim replaces a reservation, whether it has expired or not.
         if let Some(StoredEntry { kind, until, record }) =
             before.filter(|before| before.until <= at && kind != EntryKind::Reservation)
         {
-            self.facts.expired_entries.push(ExpiredEntry { at: until, store, kind, replaced: at, record });
+            self.state.facts.expired_entries.push(ExpiredEntry {
+                at: until,
+                store,
+                kind,
+                replaced: at,
+                record,
+            });
         }
     }
 
     /// Records the reservation of a store, if it has expired at the time of a write.
     fn expired_reservation(&mut self, store: ProcessId, at: SimTime) {
-        if let Some(&StoredEntry { kind, until, record }) = self.entries.get(&(store, Key::Reservation))
+        if let Some(&StoredEntry { kind, until, record }) = self.state.entries.get(&(store, Key::Reservation))
             && until <= at
         {
-            self.facts.expired_entries.push(ExpiredEntry { at: until, store, kind, replaced: at, record });
+            self.state.facts.expired_entries.push(ExpiredEntry {
+                at: until,
+                store,
+                kind,
+                replaced: at,
+                record,
+            });
         }
     }
 
@@ -54,17 +67,17 @@ impl Fold<'_> {
         match note {
             stores::Note::Decision(decision) => self.record_decision(id, at, store, decision),
             stores::Note::Answered { to, id: asked, version } => {
-                if let Some(asked) = self.asked.get(*to, u64::from(*asked))
+                if let Some(asked) = self.state.asked.get(*to, u64::from(*asked))
                     && let Some(grant) = self.grant_of(store, *to, asked.under)
                 {
                     self.touch(store, grant);
                 }
-                let acked = self.acked_when_sent.get(*to, u64::from(*asked)).copied().unwrap_or(0);
+                let acked = self.state.acked_when_sent.get(*to, u64::from(*asked)).copied().unwrap_or(0);
                 let stale = u64::from(*version) < acked;
                 self.incident(id, at, *to, IncidentKind::Read { from: store, stale });
             }
             stores::Note::Replayed { to, id: asked, item } => {
-                let under = self.asked.get(*to, u64::from(*asked)).and_then(|asked| asked.under);
+                let under = self.state.asked.get(*to, u64::from(*asked)).and_then(|asked| asked.under);
                 let grant = self.grant_of(store, *to, under);
                 let stale = self.is_stale(store, grant);
                 if let Some(grant) = grant {
@@ -88,16 +101,16 @@ impl Fold<'_> {
             stores::Note::Journal(note) => self.journal(id, record, note),
             stores::Note::Opened(row) => {
                 let is = u64::from(row.version);
-                let acked = self.acked_since_boot.insert(store, is).unwrap_or(0);
-                self.facts.lost_writes += acked.saturating_sub(is);
+                let acked = self.state.acked_since_boot.insert(store, is).unwrap_or(0);
+                self.state.facts.lost_writes += acked.saturating_sub(is);
                 self.row(at, store, row);
             }
         }
     }
 
     pub(super) fn row(&mut self, at: SimTime, store: ProcessId, row: &stores::Row) {
-        self.versions.insert(store, row.version.into());
-        self.facts.rows.push(RowStep {
+        self.state.versions.insert(store, row.version.into());
+        self.state.facts.rows.push(RowStep {
             at,
             store,
             fence: row.fence.map(|token| token.0),
@@ -112,14 +125,14 @@ impl Fold<'_> {
     /// held the lock.
     pub(super) fn grant_of(&self, store: ProcessId, worker: ProcessId, under: Option<u64>) -> Option<usize> {
         let (lock, grant) = (self.topology.lock_of(store)?, under?);
-        self.index.lease_of(&self.facts, worker, lock, grant).or_else(|| {
-            let belief = self.index.belief_of(&self.facts, worker, lock, grant)?;
-            self.facts.newest_lease(lock, self.facts.beliefs[belief].from)
+        self.state.index.lease_of(&self.state.facts, worker, lock, grant).or_else(|| {
+            let belief = self.state.index.belief_of(&self.state.facts, worker, lock, grant)?;
+            self.state.facts.newest_lease(lock, self.state.facts.beliefs[belief].from)
         })
     }
 
     pub(super) fn touch(&mut self, store: ProcessId, grant: usize) {
-        let touched = self.touched.entry(store).or_insert(grant);
+        let touched = self.state.touched.entry(store).or_insert(grant);
         *touched = (*touched).max(grant);
     }
 
@@ -141,7 +154,7 @@ impl Fold<'_> {
         };
         let token = decision.op.precondition().and_then(|precondition| precondition.token());
         let worker = decision.from;
-        let asked = self.asked.get(worker, u64::from(decision.id));
+        let asked = self.state.asked.get(worker, u64::from(decision.id));
         let (sent, under) = asked.map_or((at, None), |asked| (asked.sent, asked.under));
         let accepted = decision.rejection.is_none();
         let grant = self.grant_of(store, worker, under);
@@ -152,7 +165,8 @@ impl Fold<'_> {
         let corrupting = stale
             && accepted
             && (!has_keys || duplicates > 0)
-            && grant.is_some_and(|grant| self.touched.get(&store).is_some_and(|&touched| touched > grant));
+            && grant
+                .is_some_and(|grant| self.state.touched.get(&store).is_some_and(|&touched| touched > grant));
         let unlocked = !stale && self.is_unlocked(store, worker);
         if let Some(grant) = grant {
             self.touch(store, grant);
@@ -184,7 +198,7 @@ impl Fold<'_> {
             Op::Write(_, item) if item.first > 0 => Some(Part { first: item.first, is_last: true }),
             Op::Write(..) | Op::Raise(_) | Op::Finish(_) | Op::Requeue(_) | Op::Read | Op::Scan => None,
         };
-        self.facts.writes.push(Write {
+        self.state.facts.writes.push(Write {
             at,
             sent,
             store,
@@ -208,20 +222,22 @@ impl Fold<'_> {
     /// Returns true if the store's lock has a newer grant than this one. While this one lasts, a grant to the same worker
     /// counts only if the worker has received it.
     fn is_stale(&self, store: ProcessId, grant: Option<usize>) -> bool {
-        let newest = self.topology.lock_of(store).and_then(|lock| self.index.newest.get(lock));
+        let newest = self.topology.lock_of(store).and_then(|lock| self.state.index.newest.get(lock));
         let (Some(grant), Some(&newest)) = (grant, newest) else { return false };
-        let Some((own, later)) = self.facts.leases.get(grant..=newest).and_then(<[_]>::split_first) else {
+        let Some((own, later)) = self.state.facts.leases.get(grant..=newest).and_then(<[_]>::split_first)
+        else {
             return false;
         };
         later.iter().any(|next| {
-            let is_known = self.index.belief_of(&self.facts, next.worker, &next.lock, next.grant).is_some();
+            let is_known =
+                self.state.index.belief_of(&self.state.facts, next.worker, &next.lock, next.grant).is_some();
             next.supersedes(own, own.ended.is_none() && !is_known)
         })
     }
 
     /// Returns the server that has answered a store's last read of the lock service with old data.
     fn outdated_server(&self, store: ProcessId) -> Option<ProcessId> {
-        let last = self.facts.incidents.iter().rfind(|read| read.is_read_by(store))?;
+        let last = self.state.facts.incidents.iter().rfind(|read| read.is_read_by(store))?;
         let IncidentKind::Read { from, stale: true } = last.what else { return None };
         Some(from)
     }
@@ -229,7 +245,7 @@ impl Fold<'_> {
     /// Returns true if the store's lock is granted, but not to this worker.
     fn is_unlocked(&self, store: ProcessId, worker: ProcessId) -> bool {
         let Some(lock) = self.topology.lock_of(store) else { return false };
-        let leases = self.index.open.iter().map(|&place| &self.facts.leases[place]);
+        let leases = self.state.index.open.iter().map(|&place| &self.state.facts.leases[place]);
         let mut holders = leases.filter(|lease| lease.lock == *lock).map(|lease| lease.worker).peekable();
         holders.peek().is_some() && holders.all(|holder| holder != worker)
     }
@@ -238,6 +254,6 @@ impl Fold<'_> {
     fn apply(&mut self, store: ProcessId, op: Op) -> u64 {
         let effects = self.topology.kind_of(store).and_then(|kind| kind.guard().effects(op));
         let Some(Effects { of, first, count }) = effects else { return 0 };
-        self.applied.entry((store, of)).or_default().add(first, first.saturating_add(count))
+        self.state.applied.entry((store, of)).or_default().add(first, first.saturating_add(count))
     }
 }

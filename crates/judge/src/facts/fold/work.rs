@@ -20,12 +20,17 @@ impl Fold<'_> {
             WorkerNote::Requested { store, id: asked, op, under } => {
                 let under = under.map(|grant| grant.0);
                 self.request_begins(process, *store, at);
-                self.asked.insert(process, u64::from(*asked), SentRequest { sent: at, under });
+                self.state.asked.insert(process, u64::from(*asked), SentRequest { sent: at, under });
                 if matches!(op, Op::Read) {
-                    let acked = self.acked.get(store).copied().unwrap_or(0);
-                    self.acked_when_sent.insert(process, u64::from(*asked), acked);
+                    let acked = self.state.acked.get(store).copied().unwrap_or(0);
+                    self.state.acked_when_sent.insert(process, u64::from(*asked), acked);
                 } else {
-                    self.facts.sent_writes.push(SentWrite { at, worker: process, store: *store, record: id });
+                    self.state.facts.sent_writes.push(SentWrite {
+                        at,
+                        worker: process,
+                        store: *store,
+                        record: id,
+                    });
                 }
             }
             WorkerNote::ShutsDown { why } => {
@@ -58,7 +63,7 @@ impl Fold<'_> {
             &WorkerNote::KeptLock { ref lock, count, is_last } => {
                 if let Some(belief) = self.current_belief(process, lock).filter(|_| is_last) {
                     self.leftover_hold_ends(belief, at);
-                    self.facts.leftover_holds.push(LeftoverHold { belief, from: at, until: None });
+                    self.state.facts.leftover_holds.push(LeftoverHold { belief, from: at, until: None });
                 }
                 self.incident(id, at, process, IncidentKind::KeptLock { lock: lock.clone(), count });
             }
@@ -67,27 +72,38 @@ impl Fold<'_> {
 
     /// Returns the index of a worker's belief in a lock, unless that has ended.
     fn current_belief(&self, worker: ProcessId, lock: &str) -> Option<usize> {
-        let beliefs = &self.facts.beliefs;
-        let last =
-            self.index.believed_by.get(&worker)?.iter().rfind(|index| *beliefs[**index].lock == *lock)?;
+        let beliefs = &self.state.facts.beliefs;
+        let last = self
+            .state
+            .index
+            .believed_by
+            .get(&worker)?
+            .iter()
+            .rfind(|index| *beliefs[**index].lock == *lock)?;
         beliefs[*last].ended.is_none().then_some(*last)
     }
 
     fn leftover_hold_ends(&mut self, belief: usize, at: SimTime) {
-        if let Some(hold) = self.facts.leftover_holds.iter_mut().rfind(|hold| hold.belief == belief) {
+        if let Some(hold) = self.state.facts.leftover_holds.iter_mut().rfind(|hold| hold.belief == belief) {
             hold.until.get_or_insert(at);
         }
     }
 
     /// A program that starts again relies on the locks that its worker has kept.
     fn forget_second_acquires(&mut self, worker: ProcessId, at: SimTime) {
-        let mut waits =
-            self.index.waits.get(&worker).into_iter().flatten().map(|index| &self.facts.lock_waits[*index]);
+        let mut waits = self
+            .state
+            .index
+            .waits
+            .get(&worker)
+            .into_iter()
+            .flatten()
+            .map(|index| &self.state.facts.lock_waits[*index]);
         if waits.any(|wait| wait.is_for_own_lock && self.current_belief(worker, &wait.lock).is_some()) {
             self.lock_wait_ends(worker, at);
         }
-        for hold in &mut self.facts.leftover_holds {
-            if self.facts.beliefs[hold.belief].worker == worker {
+        for hold in &mut self.state.facts.leftover_holds {
+            if self.state.facts.beliefs[hold.belief].worker == worker {
                 hold.until.get_or_insert(at);
             }
         }
@@ -113,7 +129,7 @@ impl Fold<'_> {
             SweeperNote::OrphanConfirmed(store, owner) => (SweepKind::OrphanConfirmed, store, owner),
             SweeperNote::Skipped(store, owner) => (SweepKind::Skipped, store, owner),
         };
-        self.facts.sweeps.push(Sweep {
+        self.state.facts.sweeps.push(Sweep {
             at,
             sweeper,
             store,
