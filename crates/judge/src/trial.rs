@@ -345,7 +345,8 @@ impl Trial {
             }
             // A lease of a week or more stands for one without expiry.
             let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
-            let is_steady = until >= steady_from && why.is_none() && !awaits_takeover();
+            let is_repeated = || until >= longer || !self.assessor(false).has_race_for_lock();
+            let is_steady = until >= steady_from && why.is_none() && !awaits_takeover() && is_repeated();
             is_over |= is_at_limit || is_steady;
             further = further.times(3);
         }

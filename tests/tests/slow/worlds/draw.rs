@@ -22,12 +22,22 @@ pub(crate) struct RandomScenario {
 
 /// Generates the scenario of this kind with this seed.
 pub(crate) fn draw(seed: u64, kind: Kind) -> RandomScenario {
+    draw_with(seed, kind, None)
+}
+
+/// Generates a scenario with one store and few faults, whose workers all have this routine.
+pub(crate) fn draw_routine(seed: u64, routine: Routine) -> RandomScenario {
+    draw_with(seed, Kind::Any, Some(routine))
+}
+
+fn draw_with(seed: u64, kind: Kind, routine: Option<Routine>) -> RandomScenario {
     let rng = Rng::new(Stream::new(seed, 7_001, kind as u64));
     let guarantees = Guarantees { is_durable: true, tokens_increase: true };
     let mut draw = Draw {
         rng,
         text: String::new(),
         kind,
+        routine,
         waits: Waits::Poll,
         can_query_grants: false,
         has_plain_keys: false,
@@ -50,10 +60,21 @@ pub(crate) enum Kind {
     Unfenced,
 }
 
+/// Work that goes on long after the faults.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Routine {
+    Leader,
+    /// With this period in seconds.
+    Schedule(u64),
+    /// One job, for which workers poll and which a sweeper watches.
+    Job,
+}
+
 pub(crate) struct Draw {
     pub(crate) rng: Rng,
     pub(crate) text: String,
     pub(crate) kind: Kind,
+    pub(crate) routine: Option<Routine>,
     pub(crate) waits: Waits,
     /// True if the lock service can be asked whether a grant is valid.
     pub(crate) can_query_grants: bool,
@@ -109,7 +130,8 @@ impl Draw {
         self.hosts(nodes);
         self.lock(service, nodes, horizon);
         // A consumer works on one message.
-        let stores = if service == "message-queue" { 1 } else { self.between(1, 2) };
+        let stores =
+            if service == "message-queue" || self.routine.is_some() { 1 } else { self.between(1, 2) };
         for store in 1..=stores {
             self.store(store);
         }
@@ -121,10 +143,15 @@ impl Draw {
                 if worker == 1 { (1..=stores).collect() } else { vec![self.between(1, stores)] };
             self.worker(worker, &locks);
         }
-        if self.once_in(3) {
+        let sweeper_once_in = match self.routine {
+            None => 3,
+            Some(Routine::Job) => 1,
+            Some(Routine::Leader | Routine::Schedule(_)) => 12,
+        };
+        if self.once_in(sweeper_once_in) {
             self.sweeper();
         }
-        let faults = self.between(0, 8);
+        let faults = if self.routine.is_some() { self.between(1, 2) } else { self.between(0, 8) };
         for fault in 1..=faults {
             self.fault(fault, &Cast { nodes, workers, stores, horizon });
         }
@@ -134,6 +161,9 @@ impl Draw {
         self.line("[network]");
         let delay = self.between(20, 5_000);
         self.pair("delay", format!("\"{delay}us\""));
+        if self.routine.is_some() && !self.once_in(6) {
+            return;
+        }
         if self.once_in(2) {
             let jitter = self.ms(0, 3);
             self.pair("jitter", jitter);
@@ -154,7 +184,7 @@ impl Draw {
     fn hosts(&mut self, nodes: u64) {
         let names = if nodes > 0 { ["n1", "W1"].as_slice() } else { &["W1"] };
         for name in names {
-            if self.once_in(4) {
+            if self.once_in(if self.routine.is_some() { 12 } else { 4 }) {
                 self.line("[[host]]");
                 self.pair("name", format!("\"{name}\""));
                 let ppm = self.between(0, 400_000) as i64 - 200_000;

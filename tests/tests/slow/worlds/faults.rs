@@ -36,7 +36,7 @@ impl Draw {
         self.pair("id", format!("\"f{number}\""));
         self.pair("kind", format!("\"{kind}\""));
         // A restore needs a fixed time, because its backup must be taken earlier.
-        let at = if kind == "restore" { None } else { self.anchor(topology) };
+        let at = if kind == "restore" || self.routine.is_some() { None } else { self.anchor(topology) };
         let instant = self.between(1_000, topology.horizon * 900);
         self.pair("at", at.unwrap_or_else(|| format!("\"{instant}ms\"")));
         if kind != "clock-jump" && !self.once_in(8) {

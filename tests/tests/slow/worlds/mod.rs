@@ -8,10 +8,12 @@
 
 pub(crate) mod draw;
 mod faults;
+mod folds;
 mod guarantees;
 mod invariants;
 mod locks;
 mod presets;
+mod recovery;
 mod reference;
 mod seek;
 mod skips;

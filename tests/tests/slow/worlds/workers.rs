@@ -1,6 +1,6 @@
 //! Generates random workers: the policies of their client libraries, and their programs.
 
-use super::draw::{Draw, Kind};
+use super::draw::{Draw, Kind, Routine};
 use super::locks::Waits;
 
 impl Draw {
@@ -40,7 +40,37 @@ impl Draw {
                 self.pair(key, format!("\"{then}\""));
             }
         }
-        self.program(locks);
+        match self.routine {
+            Some(routine) => self.routine_program(routine),
+            None => self.program(locks),
+        }
+    }
+
+    fn routine_program(&mut self, routine: Routine) {
+        let mut steps = Vec::new();
+        if routine == Routine::Job && !self.once_in(3) {
+            steps.push(format!("{{ take = \"S1\", every = {} }}", self.ms(200, 1_000)));
+        }
+        steps.push("{ acquire = \"L1\" }".to_owned());
+        if !self.once_in(6) {
+            steps.push(format!("{{ {} = \"S1\" }}", self.one_of(&["claim", "claim", "read"])));
+        }
+        let check = self.one_of(&["", "{ check = \"stop-time\" }, "]);
+        let (work, effects) = (self.ms(300, 1_500), self.below(3));
+        let pass = format!("[{{ work = {work} }}, {check}{{ write = \"S1\", effects = {effects} }}]");
+        steps.push(match routine {
+            Routine::Leader => format!("{{ repeat = {}, steps = {pass} }}", self.between(20, 120)),
+            Routine::Schedule(_) => format!("{{ items = 2, steps = {pass} }}"),
+            Routine::Job => format!("{{ items = 4, steps = {pass} }}, {{ finish = \"S1\" }}"),
+        });
+        // A leader that releases its lock has a successor.
+        if (routine == Routine::Leader) == self.once_in(10) {
+            steps.push("{ release = \"L1\" }".to_owned());
+        }
+        if let Routine::Schedule(every) = routine {
+            self.pair("every", format!("\"{every}s\""));
+        }
+        self.pair("program", format!("[{}]", steps.join(", ")));
     }
 
     fn renewal(&mut self) {
@@ -50,6 +80,9 @@ impl Draw {
         }
         if self.once_in(2) {
             renew.push(format!("timeout = {}", self.ms(50, 1_500)));
+        }
+        if self.routine.is_some() && self.once_in(12) {
+            renew.push(format!("max_duration = {}", self.ms(5_000, 60_000)));
         }
         if self.once_in(3) {
             renew.push("anchor = \"received\"".to_owned());

@@ -6,8 +6,9 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::{Since, aftermath};
 use crate::assessment::Assessor;
+use crate::assessment::settled::usual_latency;
 use crate::facts::{Ending, IncidentKind, Lease, StopCause};
-use crate::verdict::Activity;
+use crate::verdict::{Activity, Period, covered};
 
 /// A run of a worker's program that has finished, or has given way to another one.
 struct Turn {
@@ -48,8 +49,22 @@ impl Assessor<'_> {
             && self.activity.end < begin + every.0
             && writes.all(|write| write.accepted && !write.stale && !write.does_damage())
             && recent_holds.all(|hold| hold.lost.is_none())
+            && !self.has_race_for_lock()
             && self.stores_answer_at_once(Since(begin.display_micros() - 1))
             && facts.leases.iter().all(|lease| self.is_free_for_next_round(lease, begin, every.0))
+    }
+
+    /// Returns true if two workers have waited for a lock together in the last two periods, not just asked for it at once.
+    /// The phases of their polls decide such a race, so a later period can have another order.
+    pub(crate) fn has_race_for_lock(&self) -> bool {
+        let Activity { facts, end, .. } = &self.activity;
+        let period = self.workers().filter_map(|(_, worker)| worker.every).map(Span::from).max();
+        let since = Since(end.display_micros() - period.unwrap_or_default().times(2).display_micros());
+        let waits = facts.lock_waits.iter().filter(|wait| !self.activity.is_final(wait.worker));
+        let mut recent: Vec<Period> = waits.map(|wait| (wait.from, wait.until.unwrap_or(*end))).collect();
+        recent.retain(|(_, until)| since.covers(*until));
+        let answer = usual_latency(self.scenario);
+        covered(&recent, 2).iter().any(|(from, until)| until.since(*from) > answer)
     }
 
     /// Returns the runs in the order of their ends, from the last one that has failed.
