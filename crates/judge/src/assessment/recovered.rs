@@ -80,7 +80,11 @@ impl Assessor<'_> {
         let last_sent = facts.sent_writes.last().map_or(0, |write| write.at.display_micros());
         let rest_is_lost =
             || Since(calm.0.max(last_sent)).plus(BACKLOG + usual_latency(self.scenario)).covers(*end);
+        // A queue delivers its message again when a lease expires.
+        let can_deliver =
+            self.scenario.lock.is_queue() && facts.leases.iter().any(|lease| lease.ended.is_none());
         (decided >= facts.sent_writes.len() || rest_is_lost())
+            && !can_deliver
             && (self.scenario.sweeper.is_empty() || !self.has_claimed_row())
             && self
                 .workers()

@@ -179,6 +179,8 @@ impl Watch {
             match fault {
                 Fault::ClockJump(jump) => further += Span::from_micros(jump.by.0.unsigned_abs()),
                 Fault::ClockDrift(_) => return None,
+                // Chance makes each period different.
+                Fault::PacketLoss(_) | Fault::Duplicate(_) if fault.span().is_none() => return None,
                 _ => {}
             }
         }

@@ -64,11 +64,9 @@ fn result(run: &Judged) -> impl PartialEq + std::fmt::Debug + use<> {
 /// Returns true if the run ends early, or else the difference between its results.
 fn compare(scenario: &Scenario) -> Result<bool, String> {
     let (early, plain) = (Trial::new(scenario).settle_early().0, Trial::new(scenario).settle());
-    // The limit of a plain run can cut a schedule in the midst of a wait that each period has.
-    let is_usual_wait = scenario.worker.iter().all(|worker| worker.every.is_some())
-        && plain.longest_idle <= early.longest_idle;
+    let is_endless = || plain.ends_idle && !is_cut_in_passing_wait(scenario, &plain);
     if result(&early) != result(&plain)
-        || (early.ends_idle != plain.ends_idle && (early.ends_idle || !is_usual_wait))
+        || (early.ends_idle != plain.ends_idle && early.ends_idle != is_endless())
     {
         return Err(format!("{early:?} instead of {plain:?}"));
     }
@@ -83,4 +81,16 @@ fn compare(scenario: &Scenario) -> Result<bool, String> {
         return Err(format!("{replayed:?} in a replay instead of {early:?}"));
     }
     Ok(true)
+}
+
+/// Returns true if the limit of a plain run has cut a schedule in the midst of a wait that ends within a period.
+fn is_cut_in_passing_wait(scenario: &Scenario, plain: &Judged) -> bool {
+    let Some(every) = scenario.worker.iter().filter_map(|worker| worker.every).map(|every| every.0).max()
+    else {
+        return false;
+    };
+    let mut longer = Trial::new(scenario);
+    longer.lengthen(plain.end.since(SimTime::ZERO) + every);
+    longer.run_until(SimTime::NEVER);
+    longer.result().is_some_and(|run| run.facts.beliefs.iter().any(|belief| belief.from >= plain.end))
 }

@@ -52,7 +52,11 @@ impl Assessor<'_> {
         let Activity { holds, end, .. } = &self.activity;
         let (Some(hold), Some(worker)) = (holds.last(), self.worker(leader)) else { return false };
         let Some((times, steps)) = leader_loop(worker) else { return false };
-        let since = Since(calm.plus(aftermath(self.scenario)).0.max(hold.belief.from.display_micros()));
+        let earliest = calm.plus(aftermath(self.scenario)).0.max(hold.belief.from.display_micros());
+        // Only the recent past counts, because a former holder can have done damage long after the faults.
+        let since = Since(
+            earliest.max(end.display_micros() - time_to_prove(self.scenario).times(2).display_micros()),
+        );
         // The deadlines from the time of the faults have passed.
         calm.plus(expiring_lease(self.scenario)).covers(*end)
             && hold.belief.worker == leader
@@ -66,8 +70,8 @@ impl Assessor<'_> {
     fn is_only_holder(&self, hold: &Hold<'_>) -> bool {
         let Activity { facts, holds, .. } = &self.activity;
         let has_ended = |other: &Hold<'_>| {
-            other.until.is_some()
-                && (other.belief.ended.is_some() || self.activity.is_final(other.belief.worker))
+            self.activity.is_final(other.belief.worker)
+                || (other.until.is_some() && other.belief.ended.is_some())
         };
         let is_newest = hold.belief.lease.is_some_and(|lease| lease + 1 == facts.leases.len());
         (is_newest && hold.until.is_none() && hold.lost.is_none() && hold.belief.ended.is_none())
@@ -110,10 +114,17 @@ impl Assessor<'_> {
             facts.campaigns.iter().all(|one| one.until.is_some_and(|at| !since.covers(at)))
                 && facts.leader_terms.iter().all(|term| !since.covers(term.until.unwrap_or(term.from)));
         let renewals = deadlines.iter().filter(|one| one.by == DeadlineBy::Renewal).count();
+        // A lock that lasts as long as a connection has no renewals. Its client only checks the connection.
+        let has_evidence = match self.scenario.lock.connection() {
+            Some(connection) => {
+                (connection.idle_timeout.is_none() && !connection.is_pooled)
+                    && since.plus(client.every + client.timeout).covers(self.activity.end)
+            }
+            None => stops.len() >= RENEWALS && (renewals >= RENEWALS || lease.deadlines.is_empty()),
+        };
         (client.renew.max_duration.is_none() && spare < client.timeout && self.is_renewed(hold))
             && (!has_failed && has_same_servers)
-            && (stops.len() >= RENEWALS && stops.iter().all(|stop| stop.put_off.is_none()))
-            && (renewals >= RENEWALS || lease.deadlines.is_empty())
+            && (has_evidence && stops.iter().all(|stop| stop.put_off.is_none()))
             && stops.array_windows().all(|[one, next]| next.set + spare < one.at)
             && deadlines
                 .array_windows()
