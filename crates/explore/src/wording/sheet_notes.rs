@@ -16,6 +16,7 @@ const UNSAFE_VARIANT: &str = "Data is at risk even without a fault if the worker
     items. The risks hold only for the workers as written.";
 const NO_DEADLINE: &str = "`lock.renew_deadline` is not set, so it is two thirds of the lease. Most programs keep 10 s \
     instead.";
+const REPEATS: &str = "A write that its own worker repeats does not count.";
 const HANDLER: &str =
     "The orderly stop assumes a handler that releases the lock after SIGTERM. Most libraries have none.";
 const LEADERSHIP: &str =
@@ -151,20 +152,23 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     let skips = "skips its run if the lock is taken. Takeovers count until a run gets the lock";
     if let Some(every) = configuration.schedule().map(|schedule| rounded_length(schedule.every)) {
         notes.push(format!(
-            "{candidate} runs every {every}, and {skips}. For the other values, a run can begin at any time."
+            "{candidate} runs every {every}, and {skips}. For the other values, except the risks, a run can begin at any time."
         ));
     } else if configuration.scenario.wait(&configuration.candidate) == Wait::Skip {
         notes.push(format!("{candidate} {skips}."));
     }
-    let stores = join_words(&configuration.writes.stores, "and");
-    let how = match configuration.renews() {
-        true => "steadily".to_owned(),
-        false => format!("during a job of {}", rounded_length(configuration.job())),
-    };
-    let assumed = if configuration.writes.is_assumed { ", an assumed store that checks nothing" } else { "" };
-    notes.push(format!(
-        "For the risk to data, the holder writes {how} to {stores}{assumed}, and never repeats a write."
-    ));
+    let is_assumed = configuration.stores().is_empty();
+    notes.push(if is_assumed || configuration.has_any_job {
+        let how = match configuration.renews() {
+            true => "steadily".to_owned(),
+            false => format!("during a job of {}", rounded_length(configuration.job())),
+        };
+        let store = configuration.steady_store();
+        let assumed = if is_assumed { ", an assumed store that checks nothing" } else { "" };
+        format!("For the risk to data, the holder writes {how} to {store}{assumed}. {REPEATS}")
+    } else {
+        format!("For the risk to data, the programs run as they are written. {REPEATS}")
+    });
     notes
 }
 

@@ -282,7 +282,8 @@ fn the_first_row_is_complete_before_a_remedy_appears_and_the_first_remedy_before
 #[test]
 fn a_remedy_that_improves_no_cell_gets_no_row() {
     let answer = Answer::of(&document("sql", &[]));
-    let is_for_other_run = |fix: &explore::Fix| fix.repairs > 0 && fix.remedies[0].kind == Kind::SmallerMargin;
+    let is_for_other_run =
+        |fix: &explore::Fix| fix.repairs > 0 && fix.remedies[0].kind == Kind::SmallerMargin;
     assert!(answer.fixes.fixes.iter().any(is_for_other_run));
     assert!(answer.find(Kind::SmallerMargin).is_none());
     assert!(answer.table.rows.len() > 1 && answer.table.rows[1..].iter().all(|row| answer.improves(row)));

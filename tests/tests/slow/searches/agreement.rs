@@ -19,7 +19,7 @@ use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
 
 /// Returns a sample of the stories and cases, of the documents of `new`, and of generated ones.
-pub(super) fn sample(quick: u64) -> Vec<(String, Document)> {
+pub(crate) fn sample(quick: u64) -> Vec<(String, Document)> {
     let mut all = DOCUMENTS.clone();
     let mut of_new = Vec::new();
     for (workload, lock) in
@@ -55,7 +55,7 @@ pub(super) fn damaged_by(document: &Document, kinds: &[FaultKind]) -> Option<Doc
     (Trial::new(&found.scenario().unwrap()).judge().assessment.data == Data::Damaged).then_some(found)
 }
 
-fn own_cell(document: &Document, fault: LockFault) -> Option<Cell> {
+pub(crate) fn own_cell(document: &Document, fault: LockFault) -> Option<Cell> {
     let mut search = LockTable::new(document, &[LockTable::OWN], None).ok()?.rows[0].search(fault);
     search.advance(u64::MAX);
     search.result()

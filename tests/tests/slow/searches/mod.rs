@@ -1,6 +1,6 @@
 //! The searches against known answers and plain runs.
 
-mod agreement;
+pub(crate) mod agreement;
 mod bands;
 mod blind_spots;
 mod designs;

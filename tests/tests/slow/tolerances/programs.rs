@@ -129,13 +129,9 @@ fn a_short_outage_lets_a_waiting_worker_delete_the_lock() {
 }
 
 #[test]
-fn a_risk_holds_only_for_the_written_starts_if_others_need_no_fault() {
-    let keeps_workers = |sets: &[(&str, &str)]| {
-        sheet(&preset("redis", sets), &[Figure::RiskDrift]).claims()[0].scope.keeps_workers
-    };
-    // The risk from a pause is always that of the job as it is written.
-    assert!(sheet(&preset("redis", &[]), &[Figure::RiskPause]).claims()[0].scope.keeps_workers);
-    assert_eq!((keeps_workers(&[]), keeps_workers(&[("lock.claim", "check-then-set")])), (false, true));
+fn a_risk_holds_only_for_the_workers_of_its_job() {
+    let sheet = sheet(&preset("redis", &[]), &[Figure::RiskPause, Figure::RiskClockJump, Figure::RiskDrift]);
+    assert_eq!(sheet.claims().iter().filter(|claim| claim.scope.keeps_workers).count(), 3);
 }
 
 #[test]

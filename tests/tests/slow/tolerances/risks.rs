@@ -1,11 +1,13 @@
-//! The risks of a sheet, compared with the pauses that the verdict finds and with plain runs.
+//! The risks of a sheet, compared with the table of locks, with the pauses that the verdict finds and with plain runs.
 
 use document::Document;
-use explore::{Effort, Extent, Figure, Limit, Safety, SafetySearch, ToleranceSearch};
+use explore::{Effort, Extent, Figure, Limit, LockFault, Safety, SafetySearch, ToleranceSearch};
+use fencepost_tests::documents::{changed, untitled};
 use kernel::Span;
-use scenario::Trial;
+use scenario::{Data, Trial};
 
-use super::sheet;
+use super::{preset, seconds, sheet};
+use crate::searches::agreement::{own_cell, sample};
 
 const READ: &str = r#"{ read = "db" }, { items = 1, steps = [{ work = "2s" }, { write = "db" }] }"#;
 const CHECK: &str =
@@ -89,5 +91,131 @@ fn a_small_drift_is_a_risk_although_a_large_one_does_no_damage() {
         assert!(is_unsafe_with(350_000) && !is_unsafe_with(10_000_000), "{kind}");
         let risk = sheet(&document, &[Figure::RiskDrift]).figures.remove(0).limit;
         assert!(matches!(risk, Limit::At(Extent::Ppm(1..=350_000))), "{kind}: {risk:?}");
+    }
+}
+
+/// An operator that reads, works and then writes with the version that it has read.
+const OPERATOR: &str = r#"
+    duration = "40s"
+    lock = { kind = "kubernetes", ttl = "15s", renew_deadline = "10s" }
+    store = [{ name = "cluster", kind = "versioned-row" }]
+    [[worker]]
+    name = "A"
+    client = "controller-runtime"
+    program = [
+      { acquire = "job" },
+      { repeat = 6, steps = [{ read = "cluster" }, { work = "1500ms" }, { write = "cluster", effects = 0 }] },
+      { release = "job" },
+    ]
+    [[worker]]
+    name = "B"
+    extends = "A"
+    start = "500ms"
+"#;
+
+const REDLOCK: &str = r#"
+    duration = "40s"
+    lock = { kind = "redlock", ttl = "8s" }
+    store = [{ name = "db", kind = "unfenced" }]
+    [[worker]]
+    name = "A"
+    on_store_timeout = "read-first"
+    program = [
+      { acquire = "job" },
+      { read = "db" },
+      { items = 3, steps = [{ work = "2s" }, { write = "db" }] },
+      { release = "job" },
+    ]
+    [[worker]]
+    name = "B"
+    extends = "A"
+    start = "500ms"
+"#;
+
+/// Returns the run of a risk, after checking that it has damage and the document's own programs.
+fn shown(document: &Document, figure: Figure) -> Option<document::model::Scenario> {
+    let run = sheet(document, &[figure]).figures.remove(0).run?.scenario().unwrap();
+    assert!(Trial::new(&run).judge().assessment.is_unsafe, "{figure:?}");
+    assert!(run.worker.starts_with(&document.scenario().unwrap().worker), "{figure:?}");
+    Some(run)
+}
+
+#[test]
+fn the_order_of_the_steps_decides_the_risk() {
+    let as_written = untitled(OPERATOR, &[]);
+    for risk in sheet(&as_written, &[Figure::RiskPause, Figure::RiskDrift]).figures {
+        assert!(matches!(risk.limit, Limit::Beyond(_)), "{risk:?}");
+    }
+    // A version that is read after the work is new, so the store accepts the stale write.
+    let steps = r#"[{ work = "1500ms" }, { read = "cluster" }, { write = "cluster", effects = 0 }]"#;
+    assert!(shown(&changed(as_written, &[("worker.A.program.1.steps", steps)]), Figure::RiskPause).is_some());
+}
+
+#[test]
+fn the_clocks_of_all_servers_can_jump_together() {
+    for (nodes, count) in [(r#"["n1", "n2", "n3", "n4", "n5"]"#, 5), (r#"["n1", "n2", "n3"]"#, 3)] {
+        let document = untitled(REDLOCK, &[("lock.nodes", nodes)]);
+        let jump = seconds(&sheet(&document, &[Figure::RiskClockJump]), Figure::RiskClockJump);
+        // The lease of 8 s is renewed after a third of it.
+        assert!((5.3..=8.0).contains(&jump), "{nodes}: {jump}");
+        assert_eq!(shown(&document, Figure::RiskClockJump).unwrap().fault.len(), count);
+    }
+}
+
+#[test]
+fn only_a_preset_and_a_job_without_a_store_get_a_program_of_the_sheet() {
+    let has_risk =
+        |document: &Document| sheet(document, &[Figure::RiskPause]).time(Figure::RiskPause).is_some();
+    // B skips its only run, so nobody ever takes over from A.
+    assert!(!has_risk(&preset("shedlock", &[("title", "One run each")])));
+    assert!(has_risk(&preset("shedlock", &[])));
+    let only_works = r#"[{ acquire = "job" }, { work = "2s" }, { release = "job" }]"#;
+    assert!(has_risk(&untitled(REDLOCK, &[("worker.A.program", only_works), ("store", "[]")])));
+}
+
+/// Quartz checks as often as it renews. A check just after each renewal would need twice the jump.
+#[test]
+fn the_rival_of_a_preset_also_polls_just_before_a_renewal() {
+    let jump = seconds(&sheet(&preset("quartz", &[]), &[Figure::RiskClockJump]), Figure::RiskClockJump);
+    assert!((7.5..7.6).contains(&jump), "{jump}");
+}
+
+mod laws {
+    use super::*;
+
+    #[test]
+    fn a_risk_and_the_cell_of_the_table_never_contradict_each_other() {
+        let (mut compared, mut wrong) = (0, Vec::new());
+        for (name, document) in sample(8) {
+            for (figure, fault) in
+                [(Figure::RiskPause, LockFault::Pause), (Figure::RiskClockJump, LockFault::ClockJump)]
+            {
+                let Ok(search) = ToleranceSearch::of_figures(&document, &[figure], Effort::Full) else {
+                    continue;
+                };
+                let Some(cell) = own_cell(&document, fault) else { continue };
+                let risk = search.finish().figures.remove(0);
+                let shown = risk.run.as_ref().map(|run| Trial::new(&run.scenario().unwrap()).judge());
+                // The table has no assumed store, and no pause that outlasts a setting of more than an hour. It shows a
+                // worker's own retry apart from these columns, also one that needs no fault.
+                let is_in_table = risk.time() <= Some(Span::from_secs(3_600))
+                    && risk.run.as_ref().is_none_or(|run| run.get("store") == document.get("store"))
+                    && !(risk.time() == Some(Span::ZERO) && shown.is_some_and(|run| run.is_only_own_retry));
+                let contradicts = match risk.limit {
+                    Limit::At(_) => cell.data == Data::Intact && is_in_table,
+                    Limit::Beyond(_) => matches!(cell.data, Data::Damaged | Data::Open),
+                    _ => cell.data == Data::Damaged,
+                };
+                let is_shown = shown.is_none_or(|run| run.assessment.is_unsafe);
+                compared += 1;
+                if contradicts || !is_shown {
+                    wrong.push(format!(
+                        "{name}: {figure:?} is {:?}, the cell {:?}; shown: {is_shown}",
+                        risk.limit, cell.data
+                    ));
+                }
+            }
+        }
+        assert!(wrong.is_empty() && compared > 0, "{wrong:#?}");
     }
 }

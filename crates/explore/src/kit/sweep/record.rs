@@ -29,7 +29,7 @@ pub(crate) struct Hit {
 
 impl Hit {
     /// Returns true if the run is a sought one. A repeated write is that only for [`Sought::OwnRetry`].
-    pub(super) fn is(&self, sought: Sought) -> bool {
+    pub(crate) fn is(&self, sought: Sought) -> bool {
         match sought {
             Sought::AnyViolation | Sought::Damage | Sought::Duplicates | Sought::Failure(Failure::Damage) => {
                 self.violation == Some(Violation::Unsafe)

@@ -90,6 +90,10 @@ impl OwnLock {
         })
     }
 
+    pub(crate) const fn survey(&self) -> &Arc<Survey> {
+        &self.survey
+    }
+
     pub(crate) const fn has_added_rival(&self) -> bool {
         self.row.has_added_rival
     }

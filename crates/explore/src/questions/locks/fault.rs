@@ -121,7 +121,7 @@ impl LockFault {
     /// Returns the common faults, and then the others of this column's kind. A preset gets only those that a lock must
     /// withstand in any system: a single late write, a holder that is cut off from all hosts, and a fault of the holder
     /// together with a server.
-    pub(super) fn faults(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
+    pub(crate) fn faults(self, survey: &Survey, is_own_lock: bool) -> Vec<Entry> {
         let common = self.common(survey);
         let failover = common.iter().find(|entry| entry.fault.form == Form::Failover);
         let others = survey.chosen(&|entry| {

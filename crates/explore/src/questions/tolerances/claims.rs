@@ -1,8 +1,7 @@
 //! The result of the search for a figure, as a line of a data sheet and as a claim.
 
-use document::model::{Client, TimeoutAction};
+use document::model::Client;
 use document::{Path, WorkerKey};
-use kernel::Span;
 
 use super::experiment::Experiment;
 use super::worst_case::{Stage, WorstCase};
@@ -11,6 +10,7 @@ use crate::kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
 use crate::kit::outcome::Failure;
+use crate::kit::timed_fault::span;
 
 impl Experiment {
     /// Returns true if the takeover follows the close of the crashed holder's connection, and waits for no lease.
@@ -47,11 +47,11 @@ impl WorstCase {
             is_final: self.stage >= Stage::Done,
             shortest: shortest.filter(|_| is_takeover && matches!(limit, Limit::At(_))),
             run: worst.and_then(|worst| experiment.document(&worst, is_extended).ok()),
-            shown: longest.map(|run| Extent::Time(run.time)).or(worst.map(|run| experiment.extent(run.size))),
+            shown: longest.map(|run| run.time).or(worst.map(|run| span(run.size))).map(Extent::Time),
             assumes: self.is_decided_by_timeout(limit).then_some("renew.timeout"),
             claim: None,
             is_invalid: self.stage == Stage::Invalid,
-            repeats_after: self.repeats_after(limit),
+            repeats_after: None,
         };
         tolerance.claim = self.claim(&tolerance);
         tolerance
@@ -66,54 +66,32 @@ impl WorstCase {
         client.has_assumed_timeout() && limit <= client.timeout && reached >= client.timeout.scaled(1, 2)
     }
 
-    /// Returns the time after which the holder sends a write again, if that is below the risk from a pause.
-    fn repeats_after(&self, limit: Limit) -> Option<Span> {
-        let Experiment { configuration, figure, .. } = &self.experiment;
-        let (Limit::At(Extent::Time(pause)) | Limit::Beyond(Extent::Time(pause))) = limit else {
-            return None;
-        };
-        let holder = &configuration.holder;
-        let resends =
-            !configuration.writes.is_assumed && holder.on_store_timeout != Some(TimeoutAction::ReadFirst);
-        (*figure == Figure::RiskPause && resends && holder.store_timeout() < pause)
-            .then(|| holder.store_timeout())
-    }
-
     fn claim(&self, tolerance: &Tolerance) -> Option<Claim> {
         let fault = match tolerance.figure {
             Figure::OutageRefused => AddedFault::OutageRefused,
             Figure::OutageSilent => AddedFault::OutageSilent,
             Figure::Latency => AddedFault::Latency,
-            Figure::Pause | Figure::RiskPause => AddedFault::Pause,
+            Figure::Pause => AddedFault::Pause,
             Figure::Job => AddedFault::Job,
             Figure::TakeoverCrash => AddedFault::Crash,
             Figure::TakeoverStop => AddedFault::Stop,
             Figure::TakeoverFailover => AddedFault::CrashAndFailover,
             Figure::Overlap => AddedFault::Partition,
-            Figure::RiskClockJump => AddedFault::ClockJump,
-            Figure::RiskDrift => AddedFault::ClockDrift,
+            Figure::RiskPause | Figure::RiskClockJump | Figure::RiskDrift => return None,
         };
-        let is_risk = tolerance.figure.group() == FigureGroup::Risk;
-        // The sweep pauses the workers only as they are written.
-        let is_swept = tolerance.figure == Figure::RiskPause;
-        let keeps_workers =
-            is_risk && self.experiment.variants.as_ref().is_some_and(|all| is_swept || all.is_any_unsafe());
         let duration = self.experiment.claimed_duration();
-        let scope = Scope { duration, keeps_workers, ..Scope::of(Varied::Added(fault)) };
-        let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });
+        let scope = Scope { duration, ..Scope::of(Varied::Added(fault)) };
         let (scope, statement) = match (tolerance.figure.group(), tolerance.limit) {
-            _ if tolerance.needs_no_fault() => (Scope::of(scope.varied), Statement::Shows(Failure::Damage)),
             (FigureGroup::Takeover, _) => (scope, Statement::TakeoverWithin(tolerance.time()?)),
             (FigureGroup::Overlap, _) => (scope, Statement::OverlapWithin(tolerance.time()?)),
-            (_, Limit::At(_)) if is_risk => {
-                (scope.up_to(self.experiment.extent(self.worst?.size - 1)), never)
+            (_, Limit::At(most) | Limit::Beyond(most)) => {
+                (scope.up_to(most), Statement::Never(Failure::Lost))
             }
-            (_, Limit::At(most) | Limit::Beyond(most)) => (scope.up_to(most), never),
             _ => return None,
         };
         Some(Claim {
             witness: tolerance.run.clone().map(|run| Witness::Document(Box::new(run))),
-            left_out: if tolerance.needs_no_fault() { Vec::new() } else { self.left_out(tolerance) },
+            left_out: self.left_out(tolerance),
             conditions: self.experiment.conditions(),
             ..Claim::new(scope, statement, Basis::of(tolerance.proven, self.experiment.runs))
         })
@@ -127,8 +105,7 @@ impl WorstCase {
         let times_out = matches!(figure, Figure::OutageSilent | Figure::Pause) || tolerance.assumes.is_some();
         let can_reject = configuration.scenario.store.iter().any(|store| !store.checks_nothing());
         let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
-        let lacks_own_runs =
-            variants.is_some() && figure != Figure::RiskPause && self.experiment.own_rounds() == 0;
+        let lacks_own_runs = variants.is_some() && self.experiment.own_rounds() == 0;
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
         let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key));
         let all = [
@@ -138,7 +115,7 @@ impl WorstCase {
             (is_outage && client.has_assumed_retry(), assumed("renew.retry")),
             (group == FigureGroup::Takeover && candidate.has_assumed_poll(), assumed("wait")),
             (self.experiment.crash_frees_lock(), LeftOut::LostHost(configuration.free_after())),
-            (group == FigureGroup::Risk || (figure == Figure::Pause && can_reject), LeftOut::RepeatedWrites),
+            (figure == Figure::Pause && can_reject, LeftOut::RepeatedWrites),
             (configuration.loses_packets(), LeftOut::PacketLoss),
             (is_limited && !figure.is_waiting_time(), part(WorkerKey::RENEW_MAX_DURATION)),
             (lacks_own_runs, part(WorkerKey::PROGRAM)),

@@ -7,7 +7,8 @@ use document::{Chance, Document, LockKey, NetworkKey, Owner, Path, Problems, Sig
 use kernel::Span;
 
 use super::edits::without_faults;
-use super::program::Writes;
+use super::presets::has_any_job;
+use super::steady::millis;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
@@ -24,7 +25,8 @@ pub(crate) struct Configuration {
     pub(crate) candidate: Worker,
     /// Further candidates, if each server has a worker of its own.
     pub(super) others: Vec<Worker>,
-    pub(crate) writes: Writes,
+    /// True if the programs are those of a preset, and stand for any job.
+    pub(crate) has_any_job: bool,
 }
 
 impl Configuration {
@@ -46,9 +48,9 @@ impl Configuration {
         let mut others: Vec<Worker> = users.cloned().chain(copies).take(hosts.len().max(2)).collect();
         others.iter_mut().zip(hosts).for_each(|(worker, host)| worker.host = Some(host));
         let (holder, candidate) = (others.remove(0), others.remove(0));
-        let (writes, without_faults) =
-            (Writes::of(document, &scenario, &holder, &lock_name), without_faults(document));
-        let configuration = Self { scenario, without_faults, lock_name, holder, candidate, others, writes };
+        let (without_faults, has_any_job) = (without_faults(document), has_any_job(document, &scenario));
+        let configuration =
+            Self { scenario, without_faults, lock_name, holder, candidate, others, has_any_job };
         if configuration.free_after() > FREE_AFTER_MAX {
             let message = format!(
                 "the lock of a silent holder is free after {}, but tolerances are computed only up to {}",
@@ -152,7 +154,7 @@ impl Configuration {
     }
 
     /// Returns the time after which the server closes an idle connection, and with it frees the lock.
-    pub(super) fn idle_timeout(&self) -> Option<Span> {
+    fn idle_timeout(&self) -> Option<Span> {
         self.scenario.lock.connection()?.idle_timeout
     }
 
@@ -196,6 +198,25 @@ impl Configuration {
         (self.scenario.wait(&self.candidate) == Wait::Skip).then_some(Span::from_millis(every))
     }
 
+    /// Returns the longest outage or clock jump that a sheet examines, in milliseconds.
+    pub(super) fn outage_max(&self) -> u64 {
+        self.outlasting(self.free_after())
+    }
+
+    /// Returns the same for a pause. The host of a paused holder keeps its connection open.
+    pub(super) fn pause_max(&self) -> u64 {
+        self.outlasting(self.free_after().max(simulated(self.idle_timeout())))
+    }
+
+    /// Returns the same for a job.
+    pub(super) fn job_max(&self) -> u64 {
+        self.outlasting(self.free_after() + simulated(self.hold_limit()))
+    }
+
+    fn outlasting(&self, time: Span) -> u64 {
+        millis(time + self.aftermath()).next_multiple_of(10_000)
+    }
+
     /// Estimates the time after a fault in which a run shows all its consequences.
     pub(super) fn aftermath(&self) -> Span {
         let polls = match self.scenario.wait(&self.candidate) {
@@ -213,4 +234,9 @@ impl Configuration {
             + self.round_trip().times(20)
             + Span::from_secs(2)
     }
+}
+
+/// Returns the part of a time that fits into a simulation.
+fn simulated(time: Option<Span>) -> Span {
+    time.unwrap_or_default().min(limits::HORIZON_MAX.scaled(1, 2))
 }

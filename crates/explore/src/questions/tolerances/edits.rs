@@ -5,10 +5,9 @@ use document::{Document, Dur, FaultKey, LockKey, NetworkKey, Path, Problem, Valu
 use kernel::Span;
 
 use super::configuration::Configuration;
-use super::experiment::{DRIFT_PPM, Experiment, FAILOVER, Probe};
-use super::program::{Writes, step};
+use super::experiment::{Experiment, FAILOVER, Probe};
+use super::jobs::{step, work_step};
 use super::steady::millis;
-use super::swept::PAUSES;
 use super::{Figure, FigureGroup};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::span;
@@ -30,7 +29,7 @@ pub(super) fn without_faults(document: &Document) -> Document {
     document
 }
 
-fn remove(document: &mut Document, path: &Path) {
+pub(super) fn remove(document: &mut Document, path: &Path) {
     // A key that the document does not have is as good as removed.
     let _ = document.remove(path);
 }
@@ -40,7 +39,7 @@ pub(super) fn add(document: &mut Document, list: &str, keys: &[(&str, &str)]) ->
     document.add(list, Value::Table(keys.collect()))
 }
 
-fn set(document: &mut Document, worker: &Worker, key: WorkerKey, value: &str) -> Edited {
+pub(super) fn set(document: &mut Document, worker: &Worker, key: WorkerKey, value: &str) -> Edited {
     document.set(&Path::worker(&worker.name, key), value)
 }
 
@@ -66,7 +65,7 @@ impl Configuration {
             remove(&mut document, &Path::worker(&worker.name, WorkerKey::EVERY));
             set(&mut document, worker, WorkerKey::START, &text(NEVER))?;
         }
-        let steps = steps.unwrap_or_else(|| Writes::default().steps(2, duration));
+        let steps = steps.unwrap_or_else(|| work_step(duration.times(2)));
         let mut program = format!("[{}, {steps}", step("acquire", &self.lock_name));
         // Stores and `shutdown` steps can name the other locks.
         for lock in self.scenario.locks().into_iter().filter(|lock| *lock != self.lock_name) {
@@ -110,18 +109,14 @@ impl Experiment {
             Some(_) if probe.size == 0 && !figure.is_waiting_time() => {
                 return Ok(configuration.without_faults.clone());
             }
-            Some(variant) if figure == Figure::RiskPause => {
-                self.with_worst_check(variant.document.clone(), probe)?
-            }
             Some(variant) => variant.document.clone(),
             None => self.small(probe, duration)?,
         };
         self.unbounded_keys().iter().for_each(|key| remove(&mut document, key));
         let subject = match figure.group() {
-            FigureGroup::Survival => "The limit for",
+            FigureGroup::Survival | FigureGroup::Risk => "The limit for",
             FigureGroup::Takeover => "The takeover",
             FigureGroup::Overlap => "The overlap",
-            FigureGroup::Risk => "The risk from",
         };
         document.set("title", &format!("{subject} {}", figure.label()))?;
         document.set("duration", &text(duration))?;
@@ -129,9 +124,10 @@ impl Experiment {
             document.set("seed", &probe.seed.to_string())?;
         }
         // A paused worker would repeat its own write when it resumes, which no lock prevents.
-        let repeats_no_write = figure == Figure::Pause || figure.group() == FigureGroup::Risk;
-        for worker in configuration.scenario.worker.iter().filter(|_| repeats_no_write) {
-            set(&mut document, worker, WorkerKey::STORE_TIMEOUT, &text(NEVER))?;
+        if figure == Figure::Pause {
+            for worker in &configuration.scenario.worker {
+                set(&mut document, worker, WorkerKey::STORE_TIMEOUT, &text(NEVER))?;
+            }
         }
         if probe.size > 0 || figure.is_waiting_time() {
             self.add_faults(&mut document, probe)?;
@@ -151,7 +147,7 @@ impl Experiment {
 
     /// Returns the small scenario, without the behavior that would hide the figure.
     fn small(&self, probe: &Probe, duration: Span) -> Edited<Document> {
-        let configuration @ Configuration { candidate, writes, lock_name, .. } = &*self.configuration;
+        let configuration @ Configuration { candidate, .. } = &*self.configuration;
         let start = self.schedule().map_or(probe.candidate, |schedule| self.first_run(schedule, probe));
         let mut document = configuration.small(
             &Probe { candidate: start, ..*probe },
@@ -169,14 +165,6 @@ impl Experiment {
         for party in configuration.parties().filter(|_| self.figure == Figure::TakeoverFailover) {
             set(&mut document, party, WorkerKey::ON_LOCK_LOSS, "stop")?;
         }
-        if writes.is_assumed && self.figure.group() == FigureGroup::Risk {
-            let store = [("name", &*writes.stores[0]), ("kind", "unfenced"), ("lock", lock_name)];
-            add(&mut document, "store", &store)?;
-        }
-        self.with_worst_check(document, probe)
-    }
-
-    pub(super) fn with_worst_check(&self, mut document: Document, probe: &Probe) -> Edited<Document> {
         if let Some((key, time)) = self.worst_check(probe) {
             document.set(&key, &text(time))?;
         }
@@ -185,18 +173,18 @@ impl Experiment {
 
     /// Returns the steps after the acquisition, unless the worker only works.
     fn steps(&self, probe: &Probe, duration: Span) -> Option<String> {
-        let (configuration, writes) = (&self.configuration, &self.configuration.writes);
-        let as_job = |steps: String| format!("{steps}, {}", step("release", &configuration.lock_name));
+        let configuration = &self.configuration;
+        if self.figure.is_waiting_time() {
+            return None;
+        }
+        if self.figure == Figure::Job {
+            let work = configuration.work_steps(1, span(probe.size), None);
+            return Some(format!("{work}, {}", step("release", &configuration.lock_name)));
+        }
         // Several steps fall between two renewals, and between a renewal and the end of the lease.
         let rest = millis(configuration.free_after()).saturating_sub(self.steady.period);
         let work = span((self.steady.period.min(rest) / 8).max(millis(duration) / 800 + 1));
-        Some(match self.figure.group() {
-            FigureGroup::Risk if configuration.renews() => writes.steps(1_600, work),
-            FigureGroup::Risk => as_job(writes.steps(8, span(millis(configuration.job()) / 8))),
-            _ if self.figure == Figure::Job => as_job(writes.checks().steps(1, span(probe.size))),
-            FigureGroup::Survival => writes.checks().steps(1_600, work),
-            FigureGroup::Takeover | FigureGroup::Overlap => return None,
-        })
+        Some(configuration.work_steps(1_600, work, None))
     }
 
     /// Returns the key and the value that give the periodic check of a queue its worst phase.
@@ -214,34 +202,22 @@ impl Experiment {
     }
 
     fn add_faults(&self, document: &mut Document, probe: &Probe) -> Edited {
-        let (configuration, lock) = (&self.configuration, &self.configuration.scenario.lock);
+        let configuration = &self.configuration;
         let victim = self.victim(probe);
         let holder = victim.name.as_str();
-        let candidate = Some(&*configuration.candidate.name).filter(|name| document.is_name_taken(name));
-        let server =
-            lock.nodes().first().map(|one| if lock.kind().shape.has_leader() { "leader" } else { one });
-        let clock = [server, None, candidate][(probe.target / 2 % 3) as usize].unwrap_or(holder);
-        let (size, is_odd) = (span(probe.size), probe.target % 2 == 1);
-        let ppm = (probe.size * DRIFT_PPM) as i32;
+        let size = span(probe.size);
         let is_on_server = configuration.is_on_server(victim);
         let clients = if is_on_server { "lock" } else { "workers" };
         let (form, on, length) = match self.figure {
             Figure::OutageRefused => (Form::Refusal, clients, Some(size)),
             Figure::OutageSilent => (Form::CUT_OFF, clients, Some(size)),
             Figure::Latency => (Form::Delay("lock", size.scaled(1, 2)), clients, None),
-            Figure::Pause | Figure::RiskPause => {
-                (PAUSES[probe.target as usize % PAUSES.len()], holder, Some(size))
-            }
-            Figure::Job => return Ok(()),
+            Figure::Pause if probe.target == 0 => (Form::Pause, holder, Some(size)),
+            Figure::Pause => (Form::PauseBeforeSend, holder, Some(size)),
+            Figure::Job | Figure::RiskPause | Figure::RiskClockJump | Figure::RiskDrift => return Ok(()),
             Figure::TakeoverCrash | Figure::TakeoverFailover => (Form::Crash, holder, None),
             Figure::TakeoverStop => (Form::Other(FaultKind::Terminate), holder, None),
             Figure::Overlap => (Form::CUT_OFF, holder, None),
-            Figure::RiskClockJump => {
-                (Form::Jump(size.display_micros() * if is_odd { -1 } else { 1 }), clock, None)
-            }
-            Figure::RiskDrift => {
-                (Form::Drift(if is_odd { (-ppm).max(limits::PPM_MIN) } else { ppm }), clock, None)
-            }
         };
         let mut add_fault = |id: &str, after: Span, fault: NewFault| {
             let usual = fault.add_to(document, probe.begins() + after)?;

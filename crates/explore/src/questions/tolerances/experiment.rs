@@ -13,16 +13,12 @@ use super::edits::text;
 use super::steady::{Steady, millis};
 use super::variants::{Variants, last_start};
 use super::worst_case::{Stage, whole_seconds};
-use super::{Extent, Figure, FigureGroup};
+use super::{Figure, FigureGroup};
 use crate::kit::search::OVERHEAD;
 use crate::kit::timed_fault::span;
 
 /// Time for which the server of a failover is down.
 pub(crate) const FAILOVER: Span = Span::from_secs(10);
-/// Clock faults hit the holder, the candidate or a server, in either direction.
-pub(super) const CLOCK_TARGETS: u64 = 6;
-/// Unit of the size of a drift.
-pub(super) const DRIFT_PPM: u64 = 1_000;
 
 /// Everything that differs between the runs of an experiment. Times are milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +30,7 @@ pub(super) struct Probe {
     pub(super) at: u64,
     /// Size of the fault, or the time between the crash and the failover.
     pub(super) size: u64,
-    /// Host and direction of a clock fault, or point of a pause.
+    /// Point of a pause.
     pub(super) target: u64,
     /// `None` in the small scenario. Otherwise it replaces the starts, and the first seed.
     pub(super) own: Option<Own>,
@@ -47,8 +43,6 @@ pub(super) struct Own {
     pub(super) worker: usize,
     /// Start in microseconds.
     pub(super) at: u64,
-    /// Least length of the run in microseconds.
-    pub(super) until: u64,
 }
 
 impl Probe {
@@ -68,7 +62,7 @@ impl Probe {
     }
 }
 
-/// The scenario of a figure.
+/// The scenario of a figure that is no risk.
 #[derive(Clone, Debug)]
 pub(super) struct Experiment {
     pub(super) configuration: Arc<Configuration>,
@@ -99,24 +93,13 @@ impl Experiment {
                 has_turns && configuration.scenario.lock.has_failover() && !configuration.is_leadership()
             }
             Figure::Overlap => (has_turns || overlaps) && configuration.renews(),
-            figure => match figure.group() {
-                FigureGroup::Survival => is_exclusive && configuration.renews(),
-                FigureGroup::Takeover | FigureGroup::Overlap => has_turns,
-                FigureGroup::Risk => true,
-            },
+            figure if figure.is_waiting_time() => has_turns,
+            _ => is_exclusive && configuration.renews(),
         }
-    }
-
-    pub(super) fn has_clock_fault(&self) -> bool {
-        matches!(self.figure, Figure::RiskClockJump | Figure::RiskDrift)
     }
 
     pub(super) fn targets(&self) -> u64 {
-        match self.figure {
-            _ if self.has_clock_fault() => CLOCK_TARGETS,
-            Figure::Pause | Figure::RiskPause => 2,
-            _ => 1,
-        }
+        if self.figure == Figure::Pause { 2 } else { 1 }
     }
 
     /// Returns the worker that the fault hits.
@@ -128,61 +111,43 @@ impl Experiment {
     /// Returns the largest size that is examined.
     pub(super) fn size_max(&self) -> u64 {
         let configuration = &self.configuration;
-        let (free, aftermath) = (configuration.free_after(), configuration.aftermath());
-        let round = |size: Span| millis(size).next_multiple_of(10_000);
-        let simulated = |time: Option<Span>| time.unwrap_or_default().min(limits::HORIZON_MAX.scaled(1, 2));
         let every = self.schedule().map_or(Span::ZERO, |runs| runs.every);
-        // The host of a paused holder keeps its connection open.
-        let idle = simulated(configuration.idle_timeout());
         match self.figure {
-            Figure::RiskDrift => 10_000_000 / DRIFT_PPM,
-            Figure::Latency => round(free.times(2)).min(2 * millis(limits::DELAY_MAX)),
-            Figure::TakeoverFailover => millis(aftermath + every),
+            Figure::Latency => millis(configuration.free_after().times(2))
+                .next_multiple_of(10_000)
+                .min(2 * millis(limits::DELAY_MAX)),
+            Figure::TakeoverFailover => millis(configuration.aftermath() + every),
             Figure::TakeoverCrash | Figure::TakeoverStop | Figure::Overlap => 0,
-            Figure::Job => round(free + simulated(configuration.hold_limit()) + aftermath),
-            Figure::Pause | Figure::RiskPause => round(free.max(idle) + aftermath),
-            _ => round(free + aftermath),
-        }
-    }
-
-    pub(super) fn extent(&self, size: u64) -> Extent {
-        match self.figure {
-            Figure::RiskDrift => Extent::Ppm((size * DRIFT_PPM) as u32),
-            _ => Extent::Time(span(size)),
+            Figure::Job => configuration.job_max(),
+            Figure::Pause => configuration.pause_max(),
+            _ => configuration.outage_max(),
         }
     }
 
     /// Returns the length of a run. One that `is_extended` continues three times as long after its fault has begun.
     pub(super) fn duration(&self, probe: &Probe, is_extended: bool) -> Span {
-        let (configuration, size, period) = (&self.configuration, span(probe.size), span(self.steady.period));
+        let (configuration, size) = (&self.configuration, span(probe.size));
         let (aftermath, client) = (configuration.aftermath(), configuration.client());
         let until_stop = aftermath.max(client.stops_after().unwrap_or_default() + client.timeout.times(2));
         let usual = match self.figure {
-            Figure::RiskDrift | Figure::RiskClockJump => aftermath + period,
             Figure::Latency => aftermath + until_stop + size,
             Figure::TakeoverFailover => aftermath + size + FAILOVER,
             Figure::Overlap => until_stop,
-            // A holder that never gives up can lose the lock long after its pause.
-            Figure::RiskPause if probe.own.is_none() && client.stops_after().is_some() => {
-                size + period + Span::from_secs(2)
-            }
             _ => aftermath + size,
         };
-        // In the user's scenario, every worker starts and ends a job. A clock jump moves the second next run.
+        // In the user's scenario, every worker starts and ends a job.
         let workers = configuration.scenario.worker.iter().filter(|_| probe.own.is_some());
         let begins = probe.begins().max(self.variant(probe).map_or(Span::ZERO, |variant| variant.last_start));
         let every = workers.filter_map(|one| Some(one.every?.0)).max();
         let every = every.or(self.schedule().map(|runs| runs.every));
         let wait = every.unwrap_or_default().times(2) + probe.own.map_or(Span::ZERO, |_| configuration.job());
-        let least = probe
-            .own
-            .map_or(Span::ZERO, |own| self.claimed_duration().unwrap_or(Span::from_micros(own.until)));
+        let least = probe.own.and_then(|_| self.claimed_duration()).unwrap_or_default();
         (begins + (usual + wait).times(if is_extended { 3 } else { 1 })).max(least).min(limits::HORIZON_MAX)
     }
 
     /// Returns the length of the runs for which a figure holds, if its fault lasts. Such runs do not settle.
     pub(super) fn claimed_duration(&self) -> Option<Span> {
-        matches!(self.figure, Figure::Latency | Figure::RiskDrift).then(|| {
+        (self.figure == Figure::Latency).then(|| {
             let shortest = self.duration(&Probe { at: self.steady.renewal, ..Probe::FIRST }, false);
             whole_seconds(shortest + last_start(&self.configuration.scenario)).min(limits::HORIZON_MAX)
         })
@@ -204,7 +169,7 @@ impl Experiment {
         if is_cut_short { Err(Stage::CutShort) } else { Ok(judged) }
     }
 
-    /// Returns true if the holder loses the lock, or for a risk if data is damaged. If the start of the fault `varies`,
+    /// Returns true if the holder loses the lock. If the start of the fault `varies`,
     /// [`kernel::observe`] finds the starts with the same result.
     pub(super) fn fails(&mut self, probe: &Probe, varies: bool) -> Result<bool, Stage> {
         let run = self.judge(probe, false, varies)?;
@@ -220,26 +185,11 @@ impl Experiment {
         Ok(self.has_failure(&run))
     }
 
-    /// Returns a size that can do damage although that of the probe did none in this `run`. Some stores accept a stale
-    /// write only between the takeover and the next holder's first write.
-    pub(super) fn smaller_size(&self, probe: &Probe, run: &Judged) -> Option<u64> {
-        match self.figure {
-            // This pause ends just after the takeover.
-            Figure::RiskPause if run.verdict.stale_rejected > 0 => {
-                Some(millis(run.longest_idle + self.configuration.round_trip().times(2)))
-            }
-            // The takeover comes at another time, and a slower successor writes later.
-            Figure::RiskClockJump | Figure::RiskDrift if run.losses > 0 => Some(probe.size / 2),
-            _ => None,
-        }
-    }
-
     pub(super) fn has_failure(&self, run: &Judged) -> bool {
         match self.figure.group() {
             FigureGroup::Survival => run.losses > 0,
-            FigureGroup::Risk => run.assessment.is_unsafe,
             FigureGroup::Overlap => run.verdict.concurrent_work > Span::ZERO,
-            FigureGroup::Takeover => false,
+            FigureGroup::Takeover | FigureGroup::Risk => false,
         }
     }
 }

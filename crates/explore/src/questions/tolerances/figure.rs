@@ -1,6 +1,6 @@
 //! The figures of a data sheet, and their names.
 
-/// A figure of a data sheet.
+/// A figure of a data sheet. Unless it is [proven](super::Tolerance::proven), it is only the worst one of the sampled runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Figure {
     /// Longest time in which the lock service refuses all connections, and the holder keeps the lock.
@@ -21,9 +21,9 @@ pub enum Figure {
     TakeoverFailover,
     /// Longest time in which two workers act, if only the holder cannot reach the lock service.
     Overlap,
-    /// Shortest pause of the holder that damages data.
+    /// Shortest pause of a worker, a server or a store that damages data.
     RiskPause,
-    /// Smallest jump of one wall clock that damages data.
+    /// Smallest jump of one wall clock, or of those of all servers, that damages data.
     RiskClockJump,
     /// Smallest drift of the clocks of one host that damages data.
     RiskDrift,
@@ -67,7 +67,7 @@ impl Figure {
             Self::TakeoverStop => ("takeover_stop", "after an orderly stop", Takeover),
             Self::TakeoverFailover => ("takeover_failover", "after a crash and a failover", Takeover),
             Self::Overlap => ("overlap", "if the holder is cut off", Overlap),
-            Self::RiskPause => ("risk_pause", "a pause of the holder", Risk),
+            Self::RiskPause => ("risk_pause", "a pause", Risk),
             Self::RiskClockJump => ("risk_clock_jump", "a clock jump", Risk),
             Self::RiskDrift => ("risk_drift", "clock drift", Risk),
         }

@@ -4,8 +4,9 @@
 //! `configuration` finds the lock, the clients and the stores of a document. `edits` reduces the document to a small
 //! scenario with one fault, and `experiment` runs it. `worst_case` searches its phases and seeds, and `bounds` says
 //! when the result holds for all of them. `argued` lists the keys with which it then holds for the document as well.
-//! With other keys, and for the risks, `own_runs` also puts the fault into the document and its `variants`.
-//! `probed` adds the pauses that the verdict tries.
+//! With other keys, `own_runs` also puts the fault into the document and its `variants`.
+//!
+//! The risks have no small scenario: `risk` sweeps the document's own `jobs` with the faults of the table of locks.
 
 mod argued;
 mod bounds;
@@ -14,14 +15,14 @@ mod configuration;
 mod edits;
 mod experiment;
 mod figure;
+mod jobs;
 mod own_runs;
 mod phases;
 mod presets;
-mod program;
+mod risk;
 mod schedule;
 mod search;
 mod steady;
-mod swept;
 mod times;
 mod variants;
 mod worst_case;

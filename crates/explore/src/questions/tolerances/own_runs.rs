@@ -2,7 +2,7 @@
 
 use kernel::{Rng, Stream};
 
-use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
+use super::experiment::{Experiment, Own, Probe};
 use super::steady::millis;
 use super::variants::{Hold, Variant};
 use super::{Figure, FigureGroup};
@@ -26,8 +26,7 @@ impl Experiment {
             Figure::Job => false,
             // A stop can come while the next worker makes its first attempt.
             Figure::TakeoverStop => true,
-            // No argument covers the writes.
-            figure => !self.is_argued || figure.group() == FigureGroup::Risk,
+            _ => !self.is_argued,
         }
     }
 
@@ -56,15 +55,13 @@ impl Experiment {
     pub(super) fn own_rounds(&self) -> u64 {
         let mut variants = self.variants.iter().flat_map(|variants| &variants.all).enumerate();
         let cost = variants.find_map(|(nth, variant)| {
-            let own = Own { variant: nth, worker: 0, at: self.holds(variant).first()?.acquired, until: 0 };
+            let own = Own { variant: nth, worker: 0, at: self.holds(variant).first()?.acquired };
             let longest =
                 self.duration(&Probe { own: Some(own), size: self.size_max(), ..Probe::FIRST }, false);
             let per_mille = longest.as_micros() / (variant.faultless.end.as_micros() / 1_000 + 1);
             Some(OVERHEAD + variant.faultless.steps * per_mille / 1_000)
         });
         match cost {
-            // The sweep has these runs.
-            _ if self.figure == Figure::RiskPause => 0,
             Some(cost) if cost <= RUN_COST_MAX => {
                 (COST / cost).max((COST_MAX / cost).clamp(ROUNDS_MIN, ROUNDS))
             }
@@ -86,8 +83,8 @@ impl Experiment {
                 .iter()
                 .find_map(|(variant, holds)| self.outage_of_rival(*variant, holds[0], size));
         }
-        let (nth, is_clock) = (round - round / 3, self.has_clock_fault());
-        if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
+        let nth = round - round / 3;
+        if round % 3 != 2 && nth < 2 * SENDS {
             return Some(self.first_probe(&variants, nth, size));
         }
         let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
@@ -109,10 +106,8 @@ impl Experiment {
 
     /// Returns a fault in the first hold: `SENDS` of them in the scenario as it is, and as many with equal starts.
     fn first_probe(&self, variants: &[(usize, Vec<&Hold>)], nth: u64, size: u64) -> Probe {
-        let is_clock = self.has_clock_fault();
-        let is_second = nth >= SENDS && !is_clock;
-        let (variant, holds) = &variants[usize::from(is_second) % variants.len()];
-        let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
+        let (variant, holds) = &variants[usize::from(nth >= SENDS) % variants.len()];
+        let (start, target) = (nth % SENDS, self.targets() - 1);
         Probe { size, target, ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize)) }
     }
 
@@ -132,7 +127,7 @@ impl Experiment {
         Some(self.hit(variant, hold, (hold.acquired + own.at).saturating_sub(hit.acquired)))
     }
 
-    /// Returns a target. One that has not even cost the lock is unlikely to do damage.
+    /// Returns a target. One that has not even cost the lock is unlikely to cost it with a smaller fault.
     fn any_target(&self, rng: &mut Rng) -> u64 {
         let mut targets: Vec<_> = (0..self.targets()).collect();
         if self.losing_targets != 0 && rng.below(4) != 0 {
@@ -146,7 +141,7 @@ impl Experiment {
         // Only a worker that knows of its lock can release it.
         let at = if self.figure == Figure::TakeoverStop { at.max(hold.acquired + 1) } else { at };
         let at = at.min(self.latest_start(hold));
-        Probe { own: Some(Own { variant, worker: hold.worker, at, until: 0 }), ..Probe::FIRST }
+        Probe { own: Some(Own { variant, worker: hold.worker, at }), ..Probe::FIRST }
     }
 
     /// Returns one of the starts that matter most: around the first renewal if the lock must be kept, and otherwise
@@ -168,8 +163,7 @@ impl Experiment {
         let marks: [&[u64]; 5] = match self.figure.group() {
             FigureGroup::Survival => [&[], &renewals[..renewals.len().min(2)], renewals, rivals, sends],
             FigureGroup::Overlap => [&[], &[], renewals, renewals, first],
-            FigureGroup::Takeover => [&[], renewals, first, first, last],
-            FigureGroup::Risk => [renewals, sends, sends, first, last],
+            FigureGroup::Takeover | FigureGroup::Risk => [&[], renewals, first, first, last],
         };
         match *pick(rng, &marks) {
             [] => acquired + rng.below(until - acquired + 1),
@@ -180,7 +174,7 @@ impl Experiment {
         }
     }
 
-    /// Returns a size up to `most`. Damage need not grow with the size of the fault.
+    /// Returns a size up to `most`. A loss need not grow with the size of the fault.
     fn any_size(&self, rng: &mut Rng, most: u64) -> u64 {
         let free = millis(self.configuration.free_after());
         let size = match rng.below(4) {

@@ -3,7 +3,7 @@
 use document::limits::HORIZON_MAX;
 use kernel::{Rng, Span, Stream};
 
-use super::experiment::{CLOCK_TARGETS, Experiment, Probe};
+use super::experiment::{Experiment, Probe};
 use super::steady::{Steady, millis};
 use super::{Figure, FigureGroup};
 
@@ -20,16 +20,6 @@ pub(super) fn probe(
     seeks_seed: bool,
 ) -> Probe {
     let (steady, is_time) = (&experiment.steady, experiment.figure.is_waiting_time());
-    if experiment.figure == Figure::RiskPause && round == first_rounds(experiment) {
-        // This pause holds back the first request after the grant, which can be a claim.
-        return Probe {
-            candidate: steady.first_start,
-            at: steady.before_grant,
-            size,
-            target: 1,
-            ..Probe::FIRST
-        };
-    }
     let mut rng = Rng::new(Stream::new(round, experiment.figure as u64, 0));
     let ((first, last), seed) = (starts(steady), round + 1);
     // The holder's start decides where its renewals fall between the ticks of the service.
@@ -55,7 +45,7 @@ pub(super) fn probe(
         (_, 0, _) => Probe { seed, ..decisive(experiment, round / 4, size) },
         (_, 1, _) | (_, _, None) => {
             let at = first + rng.below(last - first + 1);
-            // Damage need not grow with the size of the fault.
+            // A loss need not grow with the size of the fault.
             let size = if is_time || rng.below(2) == 0 { 1 + rng.below(size.max(1)) } else { size };
             let (holder, target) = (rng.below(shifts), rng.below(experiment.targets()));
             let candidate = steady.first_start + rng.below(at - steady.first_start + 1);
@@ -153,7 +143,7 @@ pub(super) const fn starts(steady: &Steady) -> (u64, u64) {
 const DECISIVE: u64 = 4;
 
 pub(super) fn first_rounds(experiment: &Experiment) -> u64 {
-    if experiment.has_clock_fault() { CLOCK_TARGETS } else { experiment.targets() * DECISIVE }
+    experiment.targets() * DECISIVE
 }
 
 /// Returns a run in which the fault and the candidate's first request are next to a renewal.

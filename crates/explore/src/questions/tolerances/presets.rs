@@ -1,11 +1,15 @@
 //! Documents with the defaults of a client library or a lock service.
 
-use document::model::{Client, KINDS};
+use document::model::{Client, KINDS, Scenario};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
 use document::product::Preset;
 use document::{Document, Path, Problem, Problems, StandIn, WorkerKey, hint};
 
 use super::edits::add;
+
+const TITLE: &str = "Defaults of ";
+/// Rounds of the job of a client that renews its lease.
+const STEADY_ROUNDS: u64 = 1_000;
 
 /// Returns the names of all client libraries, then those of all lock services.
 pub fn presets() -> Vec<&'static str> {
@@ -31,10 +35,11 @@ pub fn preset(name: &str) -> Result<Document, Problems> {
     };
     let lock = library.and_then(lock_of).unwrap_or_else(|| format!("{{ kind = \"{kind}\" }}"));
     let client = library.map_or_else(String::new, |_| format!("client  = \"{name}\"\n"));
-    let with_job = |job: &str| {
+    let with_job = |rounds: u64| {
+        let program = program(rounds);
         Document::parse(&format!(
             r#"version  = 1
-title    = "Defaults of {name}"
+title    = "{TITLE}{name}"
 duration = "2m"
 lock     = {lock}
 
@@ -44,12 +49,7 @@ kind = "unfenced"
 
 [[worker]]
 name    = "A"
-{client}program = [
-  {{ acquire = "lock" }},
-  {{ claim = "data" }},
-  {{ {job}, steps = [{{ work = "1s" }}, {{ write = "data" }}] }},
-  {{ release = "lock" }},
-]
+{client}program = {program}
 
 [[worker]]
 name    = "B"
@@ -58,7 +58,7 @@ start   = "500ms"
 "#
         ))
     };
-    let mut steady = with_job("repeat = 1000")?;
+    let mut steady = with_job(STEADY_ROUNDS)?;
     let scenario = steady.scenario()?;
     if scenario.lock.is_leadership() {
         add(&mut steady, "worker", &[("name", "C"), ("extends", "B")])?;
@@ -66,7 +66,31 @@ start   = "500ms"
             steady.set(&Path::worker(worker, WorkerKey::HOST), node)?;
         }
     }
-    if Client::of(&scenario, &scenario.worker[0]).renews { Ok(steady) } else { with_job("repeat = 1") }
+    if Client::of(&scenario, &scenario.worker[0]).renews { Ok(steady) } else { with_job(1) }
+}
+
+fn program(rounds: u64) -> String {
+    format!(
+        r#"[
+  {{ acquire = "lock" }},
+  {{ claim = "data" }},
+  {{ repeat = {rounds}, steps = [{{ work = "1s" }}, {{ write = "data" }}] }},
+  {{ release = "lock" }},
+]"#
+    )
+}
+
+/// Returns true for a [`preset`] whose programs nobody has replaced. They stand for any job.
+pub(super) fn has_any_job(document: &Document, scenario: &Scenario) -> bool {
+    let is_in_all = |rounds: u64| {
+        let mut usual = document.clone();
+        usual.set(&Path::worker("A", WorkerKey::PROGRAM), &program(rounds)).is_ok()
+            && usual.scenario().is_ok_and(|usual| {
+                scenario.worker.iter().all(|worker| worker.program == usual.worker[0].program)
+            })
+    };
+    document.get("title").is_some_and(|title| title.starts_with(TITLE))
+        && [STEADY_ROUNDS, 1].into_iter().any(is_in_all)
 }
 
 /// Returns the section `lock` that a new document has for a library.

@@ -22,8 +22,6 @@ const MORE_ITEMS: i64 = 10;
 /// The scenario as it is written comes first. In the second variant, all workers start at once.
 #[derive(Debug)]
 pub(super) struct Variants {
-    /// True if the scenario does damage without a fault.
-    pub(super) is_unsafe: bool,
     pub(super) all: Vec<Variant>,
 }
 
@@ -65,11 +63,7 @@ impl Variants {
                 break;
             }
         }
-        let judged = match all.first().filter(|_| !configuration.is_copy(&configuration.candidate)) {
-            Some(first) => first.faultless,
-            None => Trial::with_budget(&written, STEPS_MAX).judge(),
-        };
-        Some(Self { is_unsafe: judged.assessment.is_unsafe, all })
+        Some(Self { all })
     }
 
     /// Returns true if some variant does damage without a fault. Near its starts, any small fault can do damage, too.

@@ -9,16 +9,14 @@ use document::limits::HORIZON_MAX;
 use kernel::{Span, observe};
 use serde_json::{Value, json};
 
-use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
+use super::experiment::{Experiment, Own, Probe};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
-use super::swept::PAUSES;
 use super::times::Measured;
 use super::{Extent, Figure, FigureGroup, Limit, bounds};
 use crate::kit::bisect::bisect;
 use crate::kit::cover::{Cover, within};
-use crate::kit::search::{Search, Work};
-use crate::kit::sweep::Sweep;
+use crate::kit::search::Search;
 use crate::kit::timed_fault::span;
 
 /// Simulation steps after which the sampling of a figure ends, if it has had `ROUNDS_MIN` rounds.
@@ -58,8 +56,6 @@ pub(super) struct WorstCase {
     pub(super) times: Option<(Measured, Span)>,
     /// Starts of the fault. Those of each further point of a pause follow at a distance of `POINT`.
     cover: Cover,
-    /// The sweep of a risk, once it has begun. It is not saved, and begins again with the sizes that are still open.
-    sweep: Option<Box<Sweep>>,
 }
 
 const POINT: u64 = 1 << 40;
@@ -98,22 +94,8 @@ impl Search for WorstCase {
 
 impl WorstCase {
     pub(super) fn new(experiment: Experiment, end: Stage) -> Self {
-        let is_risk = experiment.figure.group() == FigureGroup::Risk;
-        let needs_no_fault =
-            is_risk && experiment.variants.as_ref().is_some_and(|variants| variants.is_unsafe);
-        let worst = needs_no_fault
-            .then_some(Probe { own: Some(Own { variant: 0, worker: 0, at: 0, until: 0 }), ..Probe::FIRST });
-        let stage = if experiment.applies() && !needs_no_fault { Stage::First } else { Stage::Done };
-        Self {
-            cover: uncovered(&experiment),
-            experiment,
-            stage,
-            end,
-            round: 0,
-            worst,
-            times: None,
-            sweep: None,
-        }
+        let stage = if experiment.applies() { Stage::First } else { Stage::Done };
+        Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst: None, times: None }
     }
 
     pub(super) fn is_over(&self) -> bool {
@@ -121,12 +103,11 @@ impl WorstCase {
     }
 
     /// Takes over what a finished search for the same figure and document has found. A quick search makes the first rounds
-    /// of a full one, except for a risk, which can need no fault in the user's scenario.
+    /// of a full one.
     pub(super) fn reuse(&mut self, known: &Self) {
-        let is_risk = self.experiment.figure.group() == FigureGroup::Risk;
         if known.end == self.end {
             self.clone_from(known);
-        } else if known.end < self.end && self.stage == Stage::First && !is_risk {
+        } else if known.end < self.end && self.stage == Stage::First {
             let Experiment { runs, cost, losing_targets, .. } = known.experiment;
             let experiment = Experiment { runs, cost, losing_targets, ..self.experiment.clone() };
             *self = Self { experiment, end: self.end, ..known.clone() };
@@ -139,11 +120,8 @@ impl WorstCase {
             Stage::Covering => self.cover(),
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-                None => match self.experiment.figure.group() {
-                    FigureGroup::Survival | FigureGroup::Overlap => self.probe_later_renewal(),
-                    FigureGroup::Takeover => self.probe_attempt(),
-                    FigureGroup::Risk => self.continue_sweep(),
-                },
+                None if self.experiment.figure.group() == FigureGroup::Takeover => self.probe_attempt(),
+                None => self.probe_later_renewal(),
             },
             _ => self.sample(),
         };
@@ -174,30 +152,6 @@ impl WorstCase {
         })
     }
 
-    /// Runs the next case of the sweep, after the last of the own rounds. Returns the next stage.
-    fn continue_sweep(&mut self) -> Result<Stage, Stage> {
-        if self.sweep.is_none() {
-            self.sweep = self.experiment.sweep(self.worst.map(|worst| worst.size)).map(Box::new);
-        }
-        let Some(sweep) = &mut self.sweep else { return Ok(Stage::Done) };
-        if let Some(hit) = sweep.next() {
-            self.experiment.runs += 1;
-            self.experiment.cost += Work::of_run(hit.judged.steps).steps;
-        }
-        let found = sweep.record.found.as_ref().and_then(|hit| self.experiment.probe_of(hit));
-        let (is_over, is_complete) = (sweep.is_over(), sweep.record.is_complete());
-        match found {
-            Some(jump) if self.experiment.has_clock_fault() => self.try_fault(jump, false)?,
-            Some(pause) => self.worst = Some(pause),
-            None => {}
-        }
-        if is_over {
-            self.sweep = None;
-            return if self.worst.is_some() || is_complete { Ok(Stage::Done) } else { Err(Stage::CutShort) };
-        }
-        Ok(Stage::OwnRuns)
-    }
-
     /// Tries the next fault during the candidate's first attempt, after the last of the own rounds. Returns the next stage.
     fn probe_attempt(&mut self) -> Result<Stage, Stage> {
         let nth = self.round.saturating_sub(self.experiment.own_rounds());
@@ -220,7 +174,7 @@ impl WorstCase {
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
         self.round += 1;
         if !self.experiment.figure.is_waiting_time() {
-            return self.try_fault(probe, self.follows_up());
+            return self.try_fault(probe);
         }
         let time = self.measure(probe)?;
         // A failover after the takeover does nothing, and one just before it does the most.
@@ -237,30 +191,12 @@ impl WorstCase {
         Ok(())
     }
 
-    /// Returns true if this round may try a [smaller fault](Experiment::smaller_size) after a harmless one.
-    fn follows_up(&self) -> bool {
-        let is_third = self.round.is_multiple_of(3);
-        if self.experiment.has_clock_fault() {
-            is_third || self.round <= CLOCK_TARGETS
-        } else {
-            is_third && self.worst.is_none()
-        }
-    }
-
     /// Makes a run, and shortens its fault if it fails.
-    fn try_fault(&mut self, probe: Probe, follows_up: bool) -> Result<(), Stage> {
-        let run = self.experiment.judge(&probe, false, false)?;
-        if self.experiment.has_failure(&run) {
-            return if self.experiment.fails_anyway(&probe)? { Ok(()) } else { self.shrink(probe) };
+    fn try_fault(&mut self, probe: Probe) -> Result<(), Stage> {
+        if self.experiment.fails(&probe, false)? && !self.experiment.fails_anyway(&probe)? {
+            self.shrink(probe)?;
         }
-        match self.experiment.smaller_size(&probe, &run) {
-            Some(size) if follows_up && (1..probe.size).contains(&size) => {
-                // A smaller clock fault can be harmless too, and a still smaller one do damage.
-                let goes_on = self.experiment.has_clock_fault();
-                self.try_fault(Probe { size, ..probe }, goes_on)
-            }
-            _ => Ok(()),
-        }
+        Ok(())
     }
 
     /// Returns the takeover or the overlap of a run, and keeps it if it is the longest.
@@ -311,10 +247,8 @@ impl WorstCase {
 
     /// Returns the shortest fault that fails and ends with this one. A cover that proves the figure tries all starts anyway.
     fn latest_start(&mut self, probe: Probe) -> Result<Probe, Stage> {
-        let has_length = matches!(
-            self.experiment.figure,
-            Figure::OutageRefused | Figure::OutageSilent | Figure::Pause | Figure::RiskPause
-        );
+        let has_length =
+            matches!(self.experiment.figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause);
         let is_sampled = probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment);
         let shorter = probe.size * 9 / 10;
         if !(has_length
@@ -366,7 +300,7 @@ impl WorstCase {
             _ if !experiment.applies() => (Limit::NotApplicable, false),
             (Stage::First, ..) => (Limit::Pending, false),
             (Stage::CutShort | Stage::Invalid, ..) => (Limit::Unknown, false),
-            (_, None, _) => (Limit::Beyond(experiment.extent(experiment.size_max())), false),
+            (_, None, _) => (Limit::Beyond(Extent::Time(span(experiment.size_max()))), false),
             (.., Some(longest)) if longest.is_endless => {
                 (Limit::Beyond(Extent::Time(whole_seconds(longest.time))), false)
             }
@@ -379,13 +313,10 @@ impl WorstCase {
                 let time = bound.unwrap_or(longest.time);
                 (Limit::At(Extent::Time(time.rounded_up_to(span(unit(millis(time)))))), bound.is_some())
             }
-            (_, Some(worst), None) if experiment.figure.group() == FigureGroup::Risk => {
-                (Limit::At(experiment.extent(worst.size)), false)
-            }
             (_, Some(worst), None) => {
                 let job = bounds::longest_job(experiment).map_or(u64::MAX, |job| millis(job) + 2);
                 let is_covered = self.cover.gaps.is_empty() && bounds::depends_only_on_start(experiment);
-                (Limit::At(experiment.extent(survived(worst.size.min(job)))), is_covered)
+                (Limit::At(Extent::Time(span(survived(worst.size.min(job))))), is_covered)
             }
         }
     }
@@ -396,7 +327,7 @@ impl WorstCase {
         let worst = self.worst.map(|p| {
             (
                 [p.seed, p.holder, p.candidate, p.at, p.size, p.target],
-                p.own.map(|own| (own.variant, own.worker, own.at, own.until)),
+                p.own.map(|own| (own.variant, own.worker, own.at)),
             )
         });
         let times = self.times.map(|(run, shortest)| {
@@ -408,14 +339,14 @@ impl WorstCase {
     /// Returns the search with a saved state; `None` if the state is invalid.
     pub(super) fn restored(&self, state: &Value) -> Option<Self> {
         use Stage::{Covering, CutShort, Done, First, Invalid, OwnRuns, Sampling};
-        type Worst = ([u32; 6], Option<(usize, usize, u64, u64)>);
+        type Worst = ([u32; 6], Option<(usize, usize, u64)>);
         type State = ([u32; 5], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
         let (counts, worst, times, gaps): State = serde_json::from_value(state.clone()).ok()?;
         let [stage, round, runs, cost, losing_targets] = counts.map(u64::from);
         let stage = *[First, Covering, Sampling, OwnRuns, Done, CutShort, Invalid].get(stage as usize)?;
         let worst = worst.map(|(numbers, own)| {
             let [seed, holder, candidate, at, size, target] = numbers.map(u64::from);
-            let own = own.map(|(variant, worker, at, until)| Own { variant, worker, at, until });
+            let own = own.map(|(variant, worker, at)| Own { variant, worker, at });
             Probe { seed, holder, candidate, at, size, target, own }
         });
         let times = times.map(|(micros, is_extended, is_endless)| {
@@ -430,21 +361,10 @@ impl WorstCase {
             && losing_targets >> experiment.targets() == 0
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
             && worst.is_none_or(|worst| {
-                // The sweep can find a larger fault than the figure samples.
-                let is_probed = worst.own.is_some_and(|own| own.until > 0);
-                worst.size <= if is_probed { millis(HORIZON_MAX) } else { experiment.size_max() }
-                    && worst.target < experiment.targets().max(PAUSES.len() as u64)
+                worst.size <= experiment.size_max()
+                    && worst.target < experiment.targets()
                     && worst.begins() <= HORIZON_MAX
             });
-        fits.then_some(Self {
-            experiment,
-            stage,
-            end: self.end,
-            round,
-            worst,
-            times,
-            cover: Cover { gaps },
-            sweep: None,
-        })
+        fits.then_some(Self { experiment, stage, end: self.end, round, worst, times, cover: Cover { gaps } })
     }
 }
