@@ -7,7 +7,6 @@ use document::{Document, Path, Problem, Problems, StandIn, WorkerKey, hint};
 
 use super::edits::add;
 
-const TITLE: &str = "Defaults of ";
 /// Rounds of the job of a client that renews its lease.
 const STEADY_ROUNDS: u64 = 1_000;
 
@@ -39,7 +38,7 @@ pub fn preset(name: &str) -> Result<Document, Problems> {
         let program = program(rounds);
         Document::parse(&format!(
             r#"version  = 1
-title    = "{TITLE}{name}"
+title    = "Defaults of {name}"
 duration = "2m"
 lock     = {lock}
 
@@ -80,7 +79,7 @@ fn program(rounds: u64) -> String {
     )
 }
 
-/// Returns true for a [`preset`] whose programs nobody has replaced. They stand for any job.
+/// Returns true if all workers have the program of a [`preset`], which stands for any job.
 pub(super) fn has_any_job(document: &Document, scenario: &Scenario) -> bool {
     let is_in_all = |rounds: u64| {
         let mut usual = document.clone();
@@ -89,8 +88,7 @@ pub(super) fn has_any_job(document: &Document, scenario: &Scenario) -> bool {
                 scenario.worker.iter().all(|worker| worker.program == usual.worker[0].program)
             })
     };
-    document.get("title").is_some_and(|title| title.starts_with(TITLE))
-        && [STEADY_ROUNDS, 1].into_iter().any(is_in_all)
+    [STEADY_ROUNDS, 1].into_iter().any(is_in_all)
 }
 
 /// Returns the section `lock` that a new document has for a library.
