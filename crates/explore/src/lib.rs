@@ -69,11 +69,11 @@ pub use questions::playground::{
     AttackRows, Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
     UnneededCardSearch,
 };
+pub use questions::presets::{preset, presets};
 pub use questions::safety::{Safety, SafetySearch};
 pub use questions::safety_example::SafetyExample;
 pub use questions::tolerances::{
-    Effort, Figure, FigureGroup, Limit, Margin, Requests, Tolerance, ToleranceSearch, Tolerances, preset,
-    presets,
+    Effort, Figure, FigureGroup, Limit, Margin, Requests, Tolerance, ToleranceSearch, Tolerances,
 };
 pub use questions::tune::{
     Conflict, Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning,

@@ -1,11 +1,17 @@
 //! Changes the document of a search.
 
 use document::model::Scenario;
-use document::{Document, Dur, EditError, Owner, Path, ValueChange, skip_invalid};
+use document::{Document, Dur, EditError, Owner, Path, Problem, Value, ValueChange, skip_invalid};
 use kernel::Span;
 
 pub(crate) fn change(path: &Path, value: Span) -> ValueChange {
     ValueChange::new(path.clone(), &Dur(value).to_string())
+}
+
+/// Appends a table of texts to a list.
+pub(crate) fn add(document: &mut Document, list: &str, keys: &[(&str, &str)]) -> Result<(), Problem> {
+    let keys = keys.iter().map(|(key, text)| ((*key).to_owned(), Value::String((*text).to_owned())));
+    document.add(list, Value::Table(keys.collect()))
 }
 
 pub(crate) fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {

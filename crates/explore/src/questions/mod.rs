@@ -12,6 +12,7 @@ pub(crate) mod odds;
 pub(crate) mod other_faults;
 pub(crate) mod placed_fault;
 pub(crate) mod playground;
+pub(crate) mod presets;
 pub(crate) mod promise;
 pub(crate) mod safety;
 pub(crate) mod safety_example;

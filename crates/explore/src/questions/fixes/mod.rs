@@ -275,7 +275,7 @@ impl Fix {
 /// Simulated cost of a configuration.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Cost {
-    /// Longest time until a waiting worker takes over from a holder that crashes: the data sheet's
+    /// Longest time that was found until a waiting worker takes over from a holder that crashes: the data sheet's
     /// [figure](crate::Figure::TakeoverCrash). Until the search [is over](Fixes::is_over), and if the sheet
     /// has no such figure, it is the time after one crash just after the grant.
     pub takeover: Span,

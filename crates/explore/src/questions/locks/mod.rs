@@ -84,12 +84,9 @@ impl LockTable {
             }
             if *name != Self::OWN {
                 let hint = || {
-                    document::hint(
-                        name,
-                        crate::questions::tolerances::presets().into_iter().chain([Self::OWN]),
-                    )
+                    document::hint(name, crate::questions::presets::presets().into_iter().chain([Self::OWN]))
                 };
-                let preset = crate::questions::tolerances::preset(name)
+                let preset = crate::questions::presets::preset(name)
                     .map_err(|_| refusal(format!("unknown lock `{name}`"), hint()))?;
                 presets.push((*name, preset.scenario()?, preset));
             }

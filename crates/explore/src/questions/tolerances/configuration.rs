@@ -7,8 +7,8 @@ use document::{Chance, Document, LockKey, NetworkKey, Owner, Path, Problems, Sig
 use kernel::Span;
 
 use super::edits::without_faults;
-use super::presets::has_any_job;
 use super::steady::millis;
+use crate::questions::presets::has_any_job;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);

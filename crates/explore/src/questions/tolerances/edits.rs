@@ -11,6 +11,7 @@ use super::steady::millis;
 use super::{Figure, FigureGroup};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::span;
+use crate::kit::trial::add;
 
 /// A time that no run reaches.
 const NEVER: Span = limits::HORIZON_MAX;
@@ -32,11 +33,6 @@ pub(super) fn without_faults(document: &Document) -> Document {
 pub(super) fn remove(document: &mut Document, path: &Path) {
     // A key that the document does not have is as good as removed.
     let _ = document.remove(path);
-}
-
-pub(super) fn add(document: &mut Document, list: &str, keys: &[(&str, &str)]) -> Edited {
-    let keys = keys.iter().map(|(key, text)| ((*key).to_owned(), Value::String((*text).to_owned())));
-    document.add(list, Value::Table(keys.collect()))
 }
 
 pub(super) fn set(document: &mut Document, worker: &Worker, key: WorkerKey, value: &str) -> Edited {

@@ -5,7 +5,8 @@ use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
 use kernel::Span;
 
 use super::Configuration;
-use super::edits::{add, remove, set, text};
+use super::edits::{remove, set, text};
+use crate::kit::trial::add;
 
 /// Number of writes in one period of renewals, or in a job without renewals.
 const WRITES: u64 = 8;

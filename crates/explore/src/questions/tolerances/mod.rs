@@ -18,7 +18,6 @@ mod figure;
 mod jobs;
 mod own_runs;
 mod phases;
-mod presets;
 mod risk;
 mod schedule;
 mod search;
@@ -38,7 +37,6 @@ use scenario::link::Link;
 pub(crate) use self::configuration::Configuration;
 pub(crate) use self::experiment::FAILOVER;
 pub use self::figure::{Figure, FigureGroup};
-pub use self::presets::{preset, presets};
 pub use self::search::{Effort, ToleranceSearch};
 use crate::kit::claim::{Claim, Extent};
 

@@ -262,7 +262,7 @@ fn either(faults: &[LockFault]) -> String {
 /// Capitalises a sentence, unless it begins with the name of a product, such as etcd.
 fn sentence_case(text: &str) -> String {
     let first_word = text.split([' ', ',']).next().unwrap_or_default();
-    if crate::questions::tolerances::presets().contains(&first_word) {
+    if crate::questions::presets::presets().contains(&first_word) {
         text.to_owned()
     } else {
         capitalised(text)

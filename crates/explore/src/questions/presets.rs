@@ -5,7 +5,7 @@ use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
 use document::product::Preset;
 use document::{Document, Path, Problem, Problems, StandIn, WorkerKey, hint};
 
-use super::edits::add;
+use crate::kit::trial::add;
 
 /// Rounds of the job of a client that renews its lease.
 const STEADY_ROUNDS: u64 = 1_000;
