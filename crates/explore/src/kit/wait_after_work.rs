@@ -27,9 +27,7 @@ pub(crate) async fn wait_after_work(
     longest_idle: Span,
 ) -> Option<WaitAfterWork> {
     let whole = lab.judge(ending_at(None)).await;
-    let Some(whole) = whole.filter(|run| run.ends_idle && run.longest_idle > longest_idle) else {
-        return None;
-    };
+    let whole = whole.filter(|run| run.ends_idle && run.longest_idle > longest_idle)?;
     let from = span(steps(whole.end.since(SimTime::ZERO + whole.longest_idle)));
     let harm_of = |run: Judged| (run.assessment.is_unsafe, run.assessment.data, run.verdict.lost_acks);
     let mut has_harm = false;

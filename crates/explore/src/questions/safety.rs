@@ -199,9 +199,7 @@ async fn examine(lab: &Lab, survey: &Arc<Survey>, found: &Shared<Findings>) {
 
 /// For a pause just before a message leaves, returns a plain one of the same length that does damage. It is easier to follow.
 async fn as_plain_pause(lab: &Lab, survey: &Arc<Survey>, hit: &Hit) -> Option<Hit> {
-    let Some(length) = hit.fault.size().filter(|_| hit.fault.form == Form::PauseBeforeSend) else {
-        return None;
-    };
+    let length = hit.fault.size().filter(|_| hit.fault.form == Form::PauseBeforeSend)?;
     let mut plain = query(survey, &[HolderFault::Pause], Budget::FIRST_ROUND);
     plain.faults = plain.faults.into_iter().map(|entry| entry.at_most(length)).collect();
     let record = lab.sweep(survey, Query { sizes: Sizes::Longest, ..plain }).await;

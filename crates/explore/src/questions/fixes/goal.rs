@@ -184,7 +184,7 @@ pub(super) async fn goal(lab: &Lab, subject: &Subject, failure: Failure) -> Opti
 /// Finds another start of a fault after which the lock is never free again, if it is only stuck for a while as written.
 pub(super) async fn endless_wait(lab: &Lab, subject: &Subject) -> Option<Goal> {
     let varied = subject.ranges.first().and_then(|range| Some((range, range.slowest()?)));
-    let Some((range, step)) = varied else { return None };
+    let (range, step) = varied?;
     let run = lab.settle(scenario_with(&subject.document, &range.changes(step))).await;
     if !run.is_some_and(|run| run.ends_idle && Failure::of(run.assessment) == Some(Failure::Stuck)) {
         return None;
@@ -195,8 +195,8 @@ pub(super) async fn endless_wait(lab: &Lab, subject: &Subject) -> Option<Goal> {
 /// Returns the goal for a run with other faults than the document's.
 pub(super) async fn exposed(lab: &Lab, subject: &Subject, exposure: &Exposure) -> Option<Goal> {
     let Exposure { failure, origin, deviation, changes, has_fault, .. } = exposure.clone();
-    let Some(document) = changed(&subject.document, &changes) else { return None };
-    let Some(judged) = lab.settle(document.scenario().ok()).await else { return None };
+    let document = changed(&subject.document, &changes)?;
+    let judged = lab.settle(document.scenario().ok()).await?;
     let run = FailedRun::example(failure, deviation, changes, judged, origin);
     let needs_protection = has_fault && failure == Failure::Damage;
     Some(Goal {
@@ -220,7 +220,7 @@ async fn goal_of(
     let written = if varied.is_none() { subject.written } else { None };
     let (deviation, changes) =
         varied.map(|(range, step)| (range.deviation(step), range.changes(step))).unwrap_or_default();
-    let Some(document) = changed(&subject.document, &changes) else { return None };
+    let document = changed(&subject.document, &changes)?;
     let judged = if written.is_some() { written } else { lab.settle(document.scenario().ok()).await };
     let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return None };
     let is_open_ended = subject.is_open_ended() || subject.has_added_fault;

@@ -14,7 +14,7 @@ use crate::kit::trial::{remedied, scenario_of, scenario_with};
 /// Returns a run in which nobody works while one server is down, although the work goes on without the fix.
 pub(super) async fn blocked_run(lab: &Lab, subject: &Subject, fix: &Fix) -> Option<FailedRun> {
     let [first, .., last] = subject.scenario.lock.nodes() else { return None };
-    let Some(fixed) = remedied(&subject.document, &fix.changes) else { return None };
+    let fixed = remedied(&subject.document, &fix.changes)?;
     let changes_service = fixed.scenario().is_ok_and(|fixed| fixed.lock != subject.scenario.lock);
     if !changes_service || fix.remedies.iter().all(|remedy| remedy.kind.role() == Role::Duration) {
         return None;

@@ -193,13 +193,13 @@ impl<'a> Repaired<'a> {
     /// Returns the cell for the run that a sweep has found, if the document with its fault confirms it.
     async fn failed(&self, lab: &Lab, swept: &Swept<'_>, lock: Option<&OwnLock>) -> Option<FixCell> {
         let Swept { fault, survey, record, .. } = *swept;
-        let Some(hit) = &record.found else { return None };
+        let hit = record.found.as_ref()?;
         let own = [survey.lengthening.clone(), changes_of(fault, hit)].concat();
         // A fault that was found is not dropped for lack of the run that confirms it.
         lab.lift_budget();
-        let Some(judged) = lab.settle(scenario_with(&self.document, &own)).await else { return None };
+        let judged = lab.settle(scenario_with(&self.document, &own)).await?;
         let mut cell = self.cell_of(Deviation::AsWritten, &own, judged);
-        let Some(run) = &mut cell.failed else { return None };
+        let run = cell.failed.as_mut()?;
         let varies_length = matches!(hit.fault.form, Form::Other(_) | Form::PauseBeforeSend);
         let length = if varies_length { hit.fault.length } else { None };
         let reach =
@@ -234,9 +234,7 @@ impl<'a> Repaired<'a> {
         let has_all_starts =
             swept.is_least && swept.record.rounds >= Budget::LIMIT.rounds && swept.record.is_complete();
         let failing = swept.record.found.as_ref().and_then(|hit| hit.fault.length);
-        let Some(failing) = failing.filter(|failing| has_all_starts && *failing > SHORTEST) else {
-            return None;
-        };
+        let failing = failing.filter(|failing| has_all_starts && *failing > SHORTEST)?;
         let longest = span(steps(failing.saturating_sub(SHORTEST)));
         // The same kind of fault can fail a little sooner at another point, and much sooner in another process.
         for round in [longest, longest.scaled(97, 100)].map(rounded_down) {

@@ -110,7 +110,7 @@ async fn other_starts(lab: &Lab, document: &Document) -> Option<Shown> {
             break;
         }
     }
-    let Some(mut worst) = worst else { return None };
+    let mut worst = worst?;
     worst.covered = Covered::together(&covered).unwrap_or_default();
     if !is_known && worst.mark != Mark::Damage {
         (worst.mark, worst.data) = (Mark::Unknown, Data::Open);

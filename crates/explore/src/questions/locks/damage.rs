@@ -112,7 +112,7 @@ impl OwnLock {
     ) -> Option<Shown> {
         let Self { row, survey, .. } = self;
         let column = Column::search(lab, (row, survey), fault, Sought::Damage, pauses).await;
-        let Some(mut shown) = self.of_column(&column) else { return None };
+        let mut shown = self.of_column(&column)?;
         let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
         shown.claims = claims.into_iter().map(|claim| claim.about(&self.rival)).collect();
         if matches!(shown.mark, Mark::Damage | Mark::NotDone) {
@@ -169,7 +169,7 @@ impl OwnLock {
     pub(crate) async fn under_own_retry(&self, lab: &Lab) -> Option<Shown> {
         let survey = &self.survey;
         let record = own_retries(lab, survey).await;
-        let Some(mut hit) = record.found.clone().or_else(|| record.worst.clone()) else { return None };
+        let mut hit = record.found.clone().or_else(|| record.worst.clone())?;
         shorten(lab, survey, &mut hit).await;
         let shown = self.shown(&hit, Record::covered_by(&[&record], &survey.scenario));
         Some(match &record.found {

@@ -80,7 +80,7 @@ impl CellSearch {
 }
 
 async fn search(lab: &Lab, row: &LockRow, fault: LockFault) -> Option<Found> {
-    let Some(survey) = lab.survey(|| survey(row)).await else { return None };
+    let survey = lab.survey(|| survey(row)).await?;
     let starts = claimed_starts(&survey, fault);
     let idle = idle_times(lab, row, &survey, fault).await;
     let (Some(idlest), Some(least_available)) = (&idle.idlest, &idle.least_available) else {
