@@ -93,8 +93,8 @@ fn misses_run(
     let worker = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(skip.process));
     let Some(every) = worker.and_then(|worker| worker.every) else { return true };
     let mut work = activity.working.get(&lock).into_iter().flatten();
-    let is_under_way = work.any(|(from, until)| (*from..=*until).contains(&skip.at));
-    !is_under_way || skip.at + every.0 <= free_at
+    // A stuck lock has many skips, and the first condition spares each of them the search.
+    skip.at + every.0 <= free_at || !work.any(|(from, until)| (*from..=*until).contains(&skip.at))
 }
 
 /// Returns the time until which a holder that has finished keeps its lock on purpose.

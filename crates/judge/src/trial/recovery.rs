@@ -10,7 +10,8 @@ use kernel::{Health, ProcessId, SimTime, Span, World};
 use crate::assessment::{Routine, can_repeat, leader_loop, time_to_prove};
 use crate::world::topology::{Group, PlannedFault, Topology};
 
-/// Time after a failed check until the next one. It doubles, so that a long run has few checks.
+/// Time after a failed check until the next one. It doubles, so that a long run has few checks, also if its routine
+/// begins again in each period.
 const RETRY_MICROS: i64 = 2_000_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -134,8 +135,9 @@ impl Watch {
             && routine != self.routine
         {
             let wait = routine.map_or(Span::ZERO, |routine| time_to_prove(routine, scenario));
-            (self.routine, self.next_check, self.retry) =
-                (routine, now + wait.display_micros(), RETRY_MICROS);
+            // Workers end only once.
+            let earliest = if routine == Some(Routine::Over) { now } else { self.next_check };
+            (self.routine, self.next_check) = (routine, earliest.max(now + wait.display_micros()));
         }
         if self.routine.is_none() || now < self.next_check || !(is_recorded || has_changed) {
             return None;
