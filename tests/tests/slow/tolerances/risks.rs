@@ -167,8 +167,10 @@ fn only_a_preset_and_a_job_without_a_store_get_a_program_of_the_sheet() {
     let has_risk =
         |document: &Document| sheet(document, &[Figure::RiskPause]).time(Figure::RiskPause).is_some();
     // B skips its only run, so nobody ever takes over from A.
-    assert!(!has_risk(&preset("shedlock", &[("title", "One run each")])));
+    let own_job = r#"[{ acquire = "lock" }, { claim = "data" }, { work = "1s" }, { write = "data" }, { release = "lock" }]"#;
+    assert!(!has_risk(&preset("shedlock", &[("worker.A.program", own_job)])));
     assert!(has_risk(&preset("shedlock", &[])));
+    assert!(has_risk(&preset("shedlock", &[("title", "Another title")])));
     let only_works = r#"[{ acquire = "job" }, { work = "2s" }, { release = "job" }]"#;
     assert!(has_risk(&untitled(REDLOCK, &[("worker.A.program", only_works), ("store", "[]")])));
 }
