@@ -1,5 +1,6 @@
 //! Network links. Each link has one direction, and its own delay, jitter and random numbers.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use crate::linear::LastEvent;
@@ -45,6 +46,8 @@ struct ActiveRule {
     pairs: Rc<[(HostId, HostId)]>,
     /// End of the fault. `None`: it has no end.
     until: Option<SimTime>,
+    /// True if a retransmission has been decided by that end.
+    is_end_used: Cell<bool>,
 }
 
 impl ActiveRule {
@@ -128,7 +131,16 @@ impl Links {
         pairs: Rc<[(HostId, HostId)]>,
         until: Option<SimTime>,
     ) {
-        self.active.push(ActiveRule { fault, rule, messages, pairs, until });
+        self.active.push(ActiveRule { fault, rule, messages, pairs, until, is_end_used: Cell::new(false) });
+    }
+
+    /// Moves the end of a fault's rule, if it has one. Returns false and changes nothing if a retransmission depends on it.
+    pub(crate) fn move_end(&mut self, fault: FaultId, until: SimTime) -> bool {
+        let Some(active) = self.active.iter_mut().find(|active| active.fault == fault) else { return true };
+        if !active.is_end_used.get() {
+            active.until = Some(until);
+        }
+        !active.is_end_used.get()
     }
 
     pub(crate) fn end_fault(&mut self, fault: FaultId) {
@@ -257,7 +269,10 @@ impl Links {
         let mut at = now;
         for active in self.active.iter().filter(|active| active.affects(from, to, kind)) {
             match (active.rule, active.messages) {
-                (Rule::Cut(FailureMode::Silent), None) => at = at.max(active.until?),
+                (Rule::Cut(FailureMode::Silent), None) => {
+ active.is_end_used.set(true);
+ at = at.max(active.until?);
+ }
                 (Rule::Cut(_), _) => return None,
                 (Rule::Loss(_) | Rule::Delay(_) | Rule::Duplicate(_), _) => {}
             }

@@ -54,15 +54,13 @@ impl<M: Machine> World<M> {
 
     /// Moves the end of an active fault to a time after the current one.
     ///
-    /// Returns false and changes nothing if the fault is not active or has no end, and for a partition: the messages that
-    /// it holds back are already scheduled for its end.
+    /// Returns false and changes nothing if the fault is not active or has no end, and for a partition that
+    /// has met a retransmission, which is already scheduled for its end.
     #[must_use]
     pub fn move_end_of_fault(&mut self, id: FaultId, at: SimTime) -> bool {
-        let is_partition =
-            matches!(self.static_plan.faults[usize::from(id.0)].kind, FaultAction::Partition { .. });
         let ends = |payload: &Payload| matches!(payload, Payload::EndFault(fault, _) if *fault == id);
         match self.payloads.iter().find(|(_, payload)| ends(payload)) {
-            Some((slot, _)) if !is_partition && at > self.now => {
+            Some((slot, _)) if at > self.now && self.links.move_end(id, at) => {
                 self.queue.move_payload(slot, at);
                 true
             }

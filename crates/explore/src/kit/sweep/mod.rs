@@ -310,8 +310,7 @@ impl Sweep {
         let longest = self.longest(case.fault);
         let fault = case.size.map_or_else(|| longest.clone(), |size| longest.resized(size));
         let parts = self.placed(case, &fault);
-        let only_ends_sooner =
-            case.size.is_some() && fault.form == longest.form && fault.form.kind() != FaultKind::Partition;
+        let only_ends_sooner = case.size.is_some() && fault.form == longest.form;
         let longest_parts = only_ends_sooner.then(|| self.placed(case, &longest));
         let mut trial = forks::fork(&self.survey, &parts, longest_parts.as_deref());
         let (judged, facts) = if case.size.is_none() && is_whole(case.at) {
