@@ -164,7 +164,10 @@ fn of_enum(rule: &ChoiceRule, data: &DataEnum) -> Result<Tokens> {
     let choose = match rule {
         ChoiceRule::Word => quote! { from.choose_by_word(&[#(#words),*]) },
         ChoiceRule::Kind(noun) => quote! { from.choose_by_kind(#noun, &[#(#words),*]) },
-        ChoiceRule::Action => quote! { from.choose_by_action(&[#(#words),*]) },
+        ChoiceRule::Action => {
+            let steps = data.variants.iter().flat_map(|variant| &variant.fields).map(|field| &field.ty);
+            quote! { from.choose_by_action(&[#(#words),*], &[#(<#steps as ::format::read::Keys>::NAMES),*]) }
+        }
         ChoiceRule::Type => quote! { from.choose_by_type(&[#(#words),*]) },
     };
     Ok(quote! {

@@ -19,12 +19,11 @@ use kernel::Span;
 use self::changes::ValueChange;
 use crate::check::hints::path_hint;
 use crate::document::{Document, Edit};
-use crate::model::{KINDS, Scenario, Shape};
+use crate::model::{KINDS, Scenario, Shape, Step};
 use crate::product::defaults::read_scenario;
 use format::base::{
     Defect, EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
 };
-use format::read::STEP_OPTIONS;
 use format::syntax::value::{Table, Value, name_of};
 
 /// Maximum number of segments in a path.
@@ -100,8 +99,7 @@ impl Document {
         let unknown = findings.find(|finding| {
             let path = Path::parse(&finding.location.to_string());
             let (_, last_key) = path.table_and_key();
-            let is_known =
-                keys_of(path.owner()).any(|key| key == path.key()) || STEP_OPTIONS.contains(&last_key);
+            let is_known = keys_of(path.owner()).any(|key| key == path.key()) || Step::is_option(last_key);
             finding.defect == Defect::UnknownKey && !is_known
         })?;
         Some(self.problem(unknown))

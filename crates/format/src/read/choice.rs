@@ -4,9 +4,6 @@ use super::{PathRef, Read, Reader, is_compound};
 use crate::base::{Defect, Finding, choice_hint, hint, list, nearest};
 use crate::syntax::value::{Table, Value};
 
-/// Keys of steps that are not the action of a step.
-pub const STEP_OPTIONS: [&str; 3] = ["every", "effects", "steps"];
-
 /// The chosen variant and the location of its content.
 pub struct Choice<'r> {
     /// Index of the variant.
@@ -49,9 +46,9 @@ impl Reader<'_> {
         self.choice(variants, self.by_kind(noun, variants))
     }
 
-    /// Chooses by the key that names the action of a step: `{ acquire = "lock" }`.
-    pub fn choose_by_action(&self, variants: Variants<'_>) -> Choice<'_> {
-        self.choice(variants, self.by_action(variants))
+    /// Chooses by the key that names the action of a step: `{ acquire = "lock" }`. `keys` has all keys of each step.
+    pub fn choose_by_action(&self, variants: Variants<'_>, keys: &[&[&str]]) -> Choice<'_> {
+        self.choice(variants, self.by_action(variants, keys))
     }
 
     /// Chooses by type: the first variant is a string, the second one a table or a list.
@@ -77,7 +74,7 @@ impl Reader<'_> {
         None
     }
 
-    fn by_action(&self, variants: Variants<'_>) -> Option<(usize, Payload)> {
+    fn by_action(&self, variants: Variants<'_>, keys: &[&[&str]]) -> Option<(usize, Payload)> {
         if let Some(Value::String(word)) = self.value {
             let verb = nearest(word, variants.iter().copied()).unwrap_or("acquire");
             self.report(format!("expected a table such as {{ {verb} = ... }}, found {word:?}"), None);
@@ -88,7 +85,7 @@ impl Reader<'_> {
             variants.iter().copied().filter(|verb| table.get(verb).is_some()).collect();
         match verbs.as_slice() {
             [verb] => return Some((find(verb, variants)?, Payload::Value)),
-            [] => self.no_verb(table, variants),
+            [] => self.no_verb(table, variants, keys),
             _ => self.report(
                 format!("a step has one action, but this one has {}", list(&verbs, "and")),
                 Some("split it into several steps".to_owned()),
@@ -97,8 +94,8 @@ impl Reader<'_> {
         None
     }
 
-    fn no_verb(&self, table: &Table, variants: Variants<'_>) {
-        match table.keys().find(|key| !STEP_OPTIONS.contains(key)) {
+    fn no_verb(&self, table: &Table, variants: Variants<'_>, keys: &[&[&str]]) {
+        match table.keys().find(|key| !keys.iter().any(|own| own.contains(key))) {
             None => {
                 self.report(format!("a step needs an action: {}", list(variants, "or")), None);
             }

@@ -11,7 +11,6 @@ mod values;
 
 use std::cell::{Cell, RefCell};
 
-pub use self::choice::STEP_OPTIONS;
 pub use self::fields::{Fields, Flatten};
 pub use self::values::{text, text_with};
 use crate::base::{Defect, Finding, Location, Segment};

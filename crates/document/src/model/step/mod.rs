@@ -44,6 +44,12 @@ macro_rules! steps {
                 [$(($Step::KEY, $Step::NAMES)),*].into_iter().find(|(own, _)| *own == key)?.1
             }
 
+            /// Returns true if some step has this key beside its action.
+            pub(crate) fn is_option(key: &str) -> bool {
+                let all = [$(($Step::KEY, <$Step as format::read::Keys>::NAMES)),*];
+                all.iter().any(|(action, keys)| *action != key && keys.contains(&key))
+            }
+
             /// Returns the key that names the action.
             pub const fn key(&self) -> &'static str {
                 match self { $(Self::$Step(_) => $Step::KEY,)* }
