@@ -1,10 +1,11 @@
-//! The duration of a worker's job: the time that its `work` steps take under one grant.
+//! The duration of a worker's job: the time for which its steps work under one grant.
 
 use kernel::Span;
 
 use crate::document::Document;
-use crate::model::{Scenario, longest_hold};
+use crate::model::{Scenario, Step, longest_hold};
 use format::base::{Path, Problem, WorkerKey};
+use format::read::read_constant;
 use format::syntax::value::Value;
 use format::values::duration::Dur;
 
@@ -16,7 +17,7 @@ impl Document {
         Some(longest_hold(program)).filter(|job| *job > Span::ZERO)
     }
 
-    /// Changes all `work` steps of a worker by the same factor, so that its job takes this long.
+    /// Changes the work in all steps of a worker by the same factor, so that its job takes this long.
     pub fn set_job(&mut self, worker: &str, job: Span) -> Result<(), Problem> {
         let path = Path::worker(worker, WorkerKey::PROGRAM);
         let now = self.scenario().ok().and_then(|scenario| self.job(&scenario, worker));
@@ -35,9 +36,12 @@ fn scaled(steps: &Value, to: Span, from: Span) -> Value {
     let Some(steps) = steps.as_array() else { return steps.clone() };
     let step = |step: &Value| {
         let Some(mut table) = step.as_table().cloned() else { return step.clone() };
-        if let Some(Ok(Dur(work))) = table.get("work").and_then(Value::as_str).map(str::parse) {
+        let typed: Step = read_constant(step);
+        if typed.work().is_some()
+            && let Some(Ok(Dur(work))) = table.get(typed.key()).and_then(Value::as_str).map(str::parse)
+        {
             let work = work.scaled(to.as_micros(), from.as_micros()).max(Span::from_micros(1));
-            table.insert("work", Value::String(Dur(work).to_string()));
+            table.insert(typed.key(), Value::String(Dur(work).to_string()));
         }
         if let Some(nested) = step.get("steps") {
             table.insert("steps", scaled(nested, to, from));

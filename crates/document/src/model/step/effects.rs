@@ -40,7 +40,8 @@ pub enum RowChange {
 /// What a step waits for.
 #[derive(Clone, Copy, Debug)]
 pub enum StepWait<'a> {
-    /// The end of its own work, which takes this time.
+    /// The end of its own work, which takes this time. It must be proportional to the duration that is the value of the
+    /// step's action, because a change of the job scales that value.
     Work(Span),
     /// This reading of the monotonic clock.
     Until(Span),
