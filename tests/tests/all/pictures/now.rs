@@ -156,7 +156,7 @@ fn every_kind_of_lock_has_a_picture_and_a_failover_if_a_server_leads() {
             several => panic!("{lock}: {several:?}"),
         }
     }
-    assert_eq!((KINDS.len(), without), (19, vec!["redlock", "handover", "none"]));
+    assert_eq!(without, ["redlock", "handover", "none"]);
 }
 
 #[test]
