@@ -135,7 +135,7 @@ impl Sidecar {
         match input {
             Input::Boot => match self.start {
                 StartReason::First => (0..self.clients.len()).for_each(|index| self.report(index, None, out)),
-                StartReason::Restart | StartReason::Restored => {
+                StartReason::Restart | StartReason::PowerOn | StartReason::Restored => {
                     out.send(self.config.worker, SidecarMsg::Restarted)
                 }
             },

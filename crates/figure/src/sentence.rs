@@ -25,7 +25,7 @@ pub(crate) fn sentence(run: &Run, number: Option<VerdictNumber>) -> String {
     if run.assessment.data == Data::Open && run.assessment.availability != Availability::Ok {
         parts.push("The run ends too early to judge the data.".to_owned());
     }
-    parts.extend(run.banner(scenario::Move::Opened).condition.map(str::to_owned));
+    parts.extend(run.banner(scenario::Move::Opened).condition);
     if !run.focus.assumed.is_empty() {
         parts.push("Some values are assumed.".to_owned());
     }

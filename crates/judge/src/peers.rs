@@ -5,7 +5,7 @@ use std::rc::Rc;
 use actors::types::{Msg, SimTypes};
 use kernel::{InputKind, Record, RecordId, RecordKind, Trace};
 use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Peer, etcd, redis_replicated, regions};
+use locks::{Peer, copies, etcd, regions};
 use raft::{LogId, Message};
 
 /// The entries of an append.
@@ -52,9 +52,9 @@ pub enum PeerMessage<'a> {
         is_granted: bool,
         is_pre_vote: bool,
     },
-    /// The complete state of a Redis primary.
-    State(&'a redis_replicated::State),
-    /// A Redis replica finds its primary silent.
+    /// The complete state of a primary.
+    State(&'a copies::State),
+    /// A replica finds its primary silent.
     Suspicion,
     /// A version of an item for another region.
     ItemCopy,
@@ -70,13 +70,13 @@ impl<'a> PeerMessage<'a> {
                 Self::of_raft(message, Appended::Member)
             }
             locks::Msg::Peer(peer) => match &**peer {
-                Peer::Redis(redis_replicated::Peer::Vote { .. }) => Some(Self::Suspicion),
-                Peer::Redis(redis_replicated::Peer::State(state)) => Some(Self::State(state)),
-                Peer::Redis(redis_replicated::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
+                Peer::Copies(copies::Peer::Vote { .. }) => Some(Self::Suspicion),
+                Peer::Copies(copies::Peer::State(state)) => Some(Self::State(state)),
+                Peer::Copies(copies::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
                     Some(Self::Confirmation)
                 }
                 Peer::Region(regions::Peer::Copy(_)) => Some(Self::ItemCopy),
-                Peer::Redis(redis_replicated::Peer::Promote) => None,
+                Peer::Copies(copies::Peer::Promote) => None,
             },
             _ => None,
         }

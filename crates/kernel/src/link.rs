@@ -270,9 +270,9 @@ impl Links {
         for active in self.active.iter().filter(|active| active.affects(from, to, kind)) {
             match (active.rule, active.messages) {
                 (Rule::Cut(FailureMode::Silent), None) => {
- active.is_end_used.set(true);
- at = at.max(active.until?);
- }
+                    active.is_end_used.set(true);
+                    at = at.max(active.until?);
+                }
                 (Rule::Cut(_), _) => return None,
                 (Rule::Loss(_) | Rule::Delay(_) | Rule::Duplicate(_), _) => {}
             }

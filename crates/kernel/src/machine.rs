@@ -113,6 +113,8 @@ pub enum StartReason {
     First,
     /// The process restarts after a crash, from its own disk.
     Restart,
+    /// The same after its host has lost power, and with it all that was only in the memory of the operating system.
+    PowerOn,
     /// The process starts from a backup that replaced its disk.
     Restored,
 }

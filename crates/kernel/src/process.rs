@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::linear::{LastEvent, keep_order};
 use crate::queue::Seq;
-use crate::{Effect, FailureMode, FaultId, HostId, MachineTypes, Mono, RecordId, SimTime, Span};
+use crate::{Effect, FailureMode, FaultId, HostId, MachineTypes, Mono, RecordId, SimTime, Span, StartReason};
 
 /// State in which a process handles, delays or drops its inputs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -80,8 +80,8 @@ pub(crate) struct Process<D: MachineTypes> {
     /// Incremented by each crash, so that messages and writes of an earlier incarnation are
     /// recognized.
     pub(crate) incarnation: u32,
-    /// A backup replaced the disk since the last start.
-    pub(crate) restored: bool,
+    /// Reason with which the process starts when its outages have ended.
+    pub(crate) next_start: StartReason,
     pub(crate) timers: Vec<Timer<D>>,
     pub(crate) inbox: VecDeque<Pending>,
     /// Effects that wait for the disk, or for the end of a pause.
@@ -122,7 +122,7 @@ impl<D: MachineTypes> Process<D> {
             pauses_before_send: Vec::new(),
             stopped_at: None,
             incarnation: 0,
-            restored: false,
+            next_start: StartReason::Restart,
             timers: Vec::new(),
             inbox: VecDeque::from([Pending::Boot(RecordId::NONE)]),
             backlog: VecDeque::new(),

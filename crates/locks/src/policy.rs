@@ -108,6 +108,8 @@ pub enum LossAction {
 pub struct ClientDefaults {
     /// Time between the stop time of a holder and the expiry of its lease.
     pub margin: Span,
+    /// False if the client renews, or tests its connection, only at an interval that the document states.
+    pub renews: bool,
     /// Interval between renewals.
     pub renew_every: Span,
     /// Time to wait for an answer.

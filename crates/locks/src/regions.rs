@@ -1,7 +1,7 @@
 //! The regions of a DynamoDB global table with eventual consistency.
 //!
 //! Each region decides the conditions of a write by its own copy of the item, and sends the result to the others
-//! afterwards. Of two versions of an item, the one that was written later wins. So two regions can both grant a lock.
+//! after a lag. Of two versions of an item, the one that was written later wins. So two regions can both grant a lock.
 //!
 //! Source: Amazon DynamoDB Developer Guide, "How DynamoDB global tables work".
 
@@ -10,7 +10,7 @@ use std::rc::Rc;
 use kernel::{Map, Mono, Now, ProcessId, Span, Wall};
 
 use crate::claim::Claim;
-use crate::kinds::prelude::{Reset, Risk, Risks, Rule, Sign, Usage};
+use crate::copies::Backlog;
 use crate::record::StoredRecord;
 use crate::service::ServiceOutput;
 use crate::{Key, Token, kinds};
@@ -67,6 +67,8 @@ pub struct Region {
     all: Rc<[ProcessId]>,
     stamps: Map<Key, Stamp>,
     writes: u64,
+    lag: Span,
+    backlog: Backlog<Rc<ItemCopy>>,
     /// The latest own version of each item, for each region that has not confirmed it.
     unconfirmed: Map<(ProcessId, Key), Rc<ItemCopy>>,
     next_send: Option<Mono>,
@@ -74,12 +76,14 @@ pub struct Region {
 
 impl Region {
     /// Returns `None` if `me` is the only region.
-    pub fn among(all: &Rc<[ProcessId]>, me: ProcessId) -> Option<Self> {
+    pub fn among(all: &Rc<[ProcessId]>, me: ProcessId, lag: Span) -> Option<Self> {
         (all.len() > 1).then(|| Self {
             me,
             all: Rc::clone(all),
             stamps: Map::new(),
             writes: 0,
+            lag,
+            backlog: Backlog::default(),
             unconfirmed: Map::new(),
             next_send: None,
         })
@@ -89,7 +93,7 @@ impl Region {
         self.all.iter().position(|region| *region == self.me).unwrap_or_default()
     }
 
-    /// Sends an item that a client has changed here to the other regions.
+    /// Sends an item that a client has changed here to the other regions, after the lag.
     pub(crate) fn on_write(&mut self, lock: &Key, item: Item, now: Now, out: &mut ServiceOutput) {
         // A write follows the version that it has replaced, whatever the region's clock reads.
         let after_last = self.stamps.get(lock).map(|last| last.at + Span::from_micros(1));
@@ -97,11 +101,18 @@ impl Region {
         self.stamps.insert(lock.clone(), stamp);
         self.writes += 1;
         let copy = Rc::new(ItemCopy { number: self.writes, lock: lock.clone(), stamp, item });
-        for &other in self.all.iter().filter(|region| **region != self.me) {
-            self.unconfirmed.insert((other, lock.clone()), Rc::clone(&copy));
-            send(other, &copy, out);
+        self.backlog.hold_back(copy, now.mono + self.lag);
+        self.send_due(now, out);
+    }
+
+    fn send_due(&mut self, now: Now, out: &mut ServiceOutput) {
+        for copy in self.backlog.take_due(now.mono) {
+            for &other in self.all.iter().filter(|region| **region != self.me) {
+                self.unconfirmed.insert((other, copy.lock.clone()), Rc::clone(&copy));
+                send(other, &copy, out);
+            }
+            self.next_send = Some(now.mono + RESEND_EVERY);
         }
-        self.next_send = Some(now.mono + RESEND_EVERY);
     }
 
     /// Handles a copy or its confirmation.
@@ -130,14 +141,19 @@ impl Region {
         Some(Arrived { lock: copy.lock.clone(), item: copy.item, replaces_own })
     }
 
-    pub(crate) fn next_deadline(&self) -> Option<Mono> {
+    fn next_resend(&self) -> Option<Mono> {
         self.next_send.filter(|_| !self.unconfirmed.is_empty())
     }
 
+    pub(crate) fn next_deadline(&self) -> Option<Mono> {
+        self.next_resend().into_iter().chain(self.backlog.next_due()).min()
+    }
+
     pub(crate) fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
-        if self.next_deadline().is_some_and(|due| due <= now.mono) {
+        if self.next_resend().is_some_and(|due| due <= now.mono) {
             self.resend(now, out);
         }
+        self.send_due(now, out);
     }
 
     /// Repeats the copies that are not confirmed.
@@ -151,17 +167,4 @@ impl Region {
 
 fn send(region: ProcessId, copy: &Rc<ItemCopy>, out: &mut ServiceOutput) {
     out.to_peers.push((region, kinds::Peer::Region(Peer::Copy(Rc::clone(copy)))));
-}
-
-/// Adds the risk of a table with several regions. `reset` keeps only the first one.
-pub(crate) fn risks(regions: &[String], usage: Usage, reset: Reset, all: &mut Risks) {
-    if regions.len() > 1 {
-        let risk = all.push_mut(Risk::new("nodes", reset)).warning(
-            Rule::NoQuorum,
-            "Each region grants the lock by itself. Two workers can hold it at once, unless all use the same region.",
-        );
-        if !usage.needs_all_servers {
-            risk.cause(Sign::Always, "each region grants the lock by itself");
-        }
-    }
 }

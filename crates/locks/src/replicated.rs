@@ -5,6 +5,7 @@
 //! rebuilds. [`Member`] is the process around it: it routes requests, applies committed entries and
 //! sends the answers.
 
+mod logged;
 mod packed;
 
 use std::collections::VecDeque;
@@ -18,6 +19,7 @@ use crate::kinds::{AnyReplica, Reply};
 use crate::service::{Caller, ServiceOutput};
 use crate::{Key, Msg, Request, ServerNote};
 
+pub use logged::Logged;
 pub use packed::PackedMsg;
 
 /// State machine type for the replicated log.
@@ -186,6 +188,8 @@ pub struct MemberConfig {
     pub snapshot_every: u64,
     /// Members keep a connection to their leader, and elect another as soon as it closes.
     pub connects_to_leader: bool,
+    /// False if a member has its log only in memory, and restarts empty.
+    pub keeps_log: bool,
 }
 
 /// Time after which a member forgets a proposed request that was not committed.
@@ -291,6 +295,12 @@ impl Member {
     pub fn on(&mut self, input: Input<'_, MemberTypes>, now: Now, out: &mut impl Outbox<MemberTypes>) {
         match input {
             Input::Boot => {
+                if self.raft.last_index() == 0 && !self.config.keeps_log {
+                    // The disk stands for the memory that the member has lost.
+                    let state = Rc::new(self.config.service.clone());
+                    let snapshot = Rc::new(raft::Snapshot { last: LogId { term: 0, index: 0 }, state });
+                    out.persist(raft::Write::Install { snapshot });
+                }
                 self.raft.on(Input::Boot, now.mono, &mut MapOutbox::new(out));
                 self.apply_committed(now, out); // Loads the snapshot first.
                 if self.raft.is_leader() {

@@ -9,7 +9,7 @@ use kernel::{DiskState, Input, Keepalive, MachineTypes, Mono, Now, Outbox, Proce
 
 use crate::database::Transactions;
 use crate::kinds::{AnyService, Peer, Reply};
-use crate::{Key, Msg, Request, ServerNote, claim};
+use crate::{GrantId, Key, LeaseId, Msg, Request, ServerNote, claim};
 
 /// Message, timer, disk and note types of a server.
 #[derive(Clone, Debug)]
@@ -34,7 +34,11 @@ pub enum ServerTimer {
 
 /// Complete state of a service, as its server writes it to disk.
 #[derive(Clone, Debug)]
-pub struct SavedState(Rc<AnyService>);
+pub struct SavedState {
+    written: Rc<AnyService>,
+    /// The state that survives a loss of power.
+    synced: Rc<AnyService>,
+}
 
 impl DiskState<SavedState> for Option<SavedState> {
     fn apply_write(&mut self, write: &SavedState) {
@@ -49,6 +53,8 @@ pub enum Durability {
     BeforeAnswer,
     /// At this interval. A crash loses the changes since the last write.
     Every(Span),
+    /// The operating system has it before the answer, and syncs it at this interval. A loss of power loses the changes since.
+    SyncedEvery(Span),
     /// Never. A crash loses everything.
     Never,
 }
@@ -119,6 +125,10 @@ pub(crate) trait Service {
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput);
     /// Lists the locks that the server has recorded.
     fn holders(&self, add: &mut AddHolder<'_>);
+    /// Returns the grants in the state that must reach the disk, if the service can have [copies](crate::copies).
+    fn grants(&self) -> Vec<HeldGrant> {
+        Vec::new()
+    }
     /// Handles a message from another server of the service.
     fn on_peer_message(&mut self, _from: ProcessId, _peer: &Peer, _now: Now, _out: &mut ServiceOutput) {}
     /// Handles a message that another server of the service refused: its process is gone.
@@ -141,6 +151,14 @@ pub(crate) trait Service {
     fn leader_term(&self) -> Option<u64> {
         Some(0)
     }
+}
+
+/// A grant that a server has recorded.
+#[derive(Clone, Debug)]
+pub struct HeldGrant {
+    pub lock: Key,
+    pub grant: GrantId,
+    pub lease: LeaseId,
 }
 
 /// Receives a lock, its holder, and the end of its lease if the server knows one.
@@ -169,19 +187,24 @@ pub struct Server {
     next_deadline: Option<Mono>,
     /// True if the state has changes that are not on disk.
     dirty: bool,
+    /// The state at the last sync.
+    synced: Rc<AnyService>,
     transactions: Transactions,
 }
 
 impl Server {
     /// Starts the server with the state that its disk kept, or with the initial state.
     pub fn start(config: Rc<ServerConfig>, disk: Option<&SavedState>, start: StartReason) -> Self {
-        let service = disk.map_or_else(|| config.service.clone(), |kept| AnyService::clone(&kept.0));
+        let synced = disk.map_or_else(|| Rc::new(config.service.clone()), |kept| Rc::clone(&kept.synced));
+        let written = disk.filter(|_| start != StartReason::PowerOn).map_or(&synced, |kept| &kept.written);
+        let service = AnyService::clone(written);
         Self {
             config,
             service,
             start,
             next_deadline: None,
             dirty: false,
+            synced,
             transactions: Transactions::default(),
         }
     }
@@ -202,7 +225,12 @@ impl Server {
         let mut output = ServiceOutput::default();
         let service = self.service.get_mut();
         match input {
-            Input::Boot => service.on_start(self.start, now, &mut output),
+            Input::Boot => {
+                service.on_start(self.start, now, &mut output);
+                // The disk must lose what the power has lost, and sync what a crash has left.
+                output.must_persist |= self.start != StartReason::First
+                    && matches!(self.config.durability, Durability::SyncedEvery(_));
+            }
             Input::Message { from, msg: Msg::Request { id, request } } => {
                 service.on_request(Caller { client: from, id: *id, via: None }, request, now, &mut output);
             }
@@ -255,12 +283,16 @@ impl Server {
     fn carry_out(&mut self, output: ServiceOutput, now: Now, out: &mut impl Outbox<ServerTypes>) {
         if output.must_persist {
             match self.config.durability {
-                Durability::BeforeAnswer => out.persist(SavedState(Rc::new(self.service.clone()))),
-                Durability::Every(every) if !self.dirty => {
-                    self.dirty = true;
-                    out.arm(ServerTimer::Sync, now.mono + every);
+                Durability::BeforeAnswer => self.sync(out),
+                Durability::Every(every) => self.sync_after(every, now, out),
+                Durability::SyncedEvery(every) => {
+                    out.persist(SavedState {
+                        written: Rc::new(self.service.clone()),
+                        synced: Rc::clone(&self.synced),
+                    });
+                    self.sync_after(every, now, out);
                 }
-                Durability::Every(_) | Durability::Never => {}
+                Durability::Never => {}
             }
         }
         for note in output.notes {
@@ -294,8 +326,15 @@ impl Server {
         }
     }
 
+    fn sync_after(&mut self, delay: Span, now: Now, out: &mut impl Outbox<ServerTypes>) {
+        if !std::mem::replace(&mut self.dirty, true) {
+            out.arm(ServerTimer::Sync, now.mono + delay);
+        }
+    }
+
     fn sync(&mut self, out: &mut impl Outbox<ServerTypes>) {
         self.dirty = false;
-        out.persist(SavedState(Rc::new(self.service.clone())));
+        self.synced = Rc::new(self.service.clone());
+        out.persist(SavedState { written: Rc::clone(&self.synced), synced: Rc::clone(&self.synced) });
     }
 }

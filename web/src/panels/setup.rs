@@ -238,7 +238,8 @@ fn Servers() -> impl IntoView {
     let nodes = Memo::new(move |_| session.document.read().scenario.lock.nodes().to_vec());
     let noun = move || {
         let kind = session.document.read().scenario.lock.kind();
-        if kind.shape == document::model::Shape::SingleRecord && kind.nodes_max > 1 {
+        let is_single = kind.shape == document::model::Shape::SingleRecord;
+        if is_single && kind.nodes_max > 1 && !kind.has(document::model::Feature::Database) {
             "region"
         } else {
             "server"

@@ -167,8 +167,9 @@ impl Answers {
     /// Creates the document for a job of this duration.
     pub fn document_with_job(&self, job: Span) -> Result<Document, Problems> {
         check_job(job)?;
-        let has_failover = Document::parse(&self.toml(job, false, false))?.scenario()?.lock.has_failover();
-        let document = Document::parse(&self.toml(job, has_failover, false))?;
+        let lock = Document::parse(&self.toml(job, Some("n1"), false))?.scenario()?.lock;
+        let crashing = IncidentFault::crashing(&lock);
+        let document = Document::parse(&self.toml(job, crashing.as_deref(), false))?;
         let scenario = document.scenario()?;
         self.store.part.check_lock(&scenario.lock)?;
         if !self.store.part.needs_token || !has_no_token(&scenario) {
@@ -177,7 +178,7 @@ impl Answers {
         if document.remedy(&scenario, RemedyKind::Counter, None).is_none() {
             return Err(no_token().into());
         }
-        Document::parse(&self.toml(job, has_failover, true))
+        Document::parse(&self.toml(job, crashing.as_deref(), true))
     }
 
     /// Returns the seconds that a fault lasts. The holder's pause ends while the next holder works.
@@ -199,7 +200,7 @@ impl Answers {
         }
     }
 
-    fn toml(&self, job: Span, has_failover: bool, has_counter: bool) -> String {
+    fn toml(&self, job: Span, crashing: Option<&str>, has_counter: bool) -> String {
         let LockPart { lock: keys, purpose, .. } = self.lock.part;
         let StorePart { name: store, keys: store_keys, .. } = self.store.part;
         let incident = self.incident.part;
@@ -216,15 +217,22 @@ impl Answers {
             Value::String(title)
         );
         let has_replicas = incident == Incident::Failover && keys == "kind = \"redis\"";
-        out.push_str(if has_replicas { "kind = \"redis-replicated\"\nlag  = \"100ms\"" } else { keys });
+        out.push_str(if has_replicas { "kind = \"redis-replicated\"" } else { keys });
         if has_counter {
             out.push_str("\ntoken = \"counter\"");
         }
         let _ = write!(out, "\n\n[[store]]\nname = \"{store}\"\n{store_keys}\n");
         self.write_workers(job, &mut out);
         let (length, clock_of) = (format!("{}s", self.span()), self.lock.part.clock_of);
-        IncidentFault { incident, begins: begins(job), length, clock_of, has_failover, is_in_server: false }
-            .write(&mut out);
+        IncidentFault {
+            incident,
+            begins: begins(job),
+            length,
+            clock_of,
+            crashing: crashing.map(str::to_owned),
+            is_in_server: false,
+        }
+        .write(&mut out);
         out
     }
 

@@ -242,7 +242,14 @@ impl Checker<'_> {
             self.report_with_hint(
                 location,
                 message,
-                Some("use `lock.kind = \"redis-replicated\"`".to_owned()),
+                Some(
+                    if self.raw.lock.is_database() {
+                        "add a standby to `lock.nodes`"
+                    } else {
+                        "use `lock.kind = \"redis-replicated\"`"
+                    }
+                    .to_owned(),
+                ),
             );
         } else if name != "follower" {
             self.expect_process(location, name, ProcessKind::Server);

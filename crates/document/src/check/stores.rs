@@ -34,6 +34,12 @@ impl Checker<'_> {
         if store.host.as_ref().is_some_and(|host| !lock.nodes().contains(host)) {
             self.report(location.key("host"), "the store runs on the host of its database: remove this key");
         }
+        if lock.replicas().is_some() {
+            let message =
+                format!("the store `{}` cannot be simulated in a database with a standby", store.name);
+            let hint = "leave one server, or use a store of its own, such as `fenced-row`".to_owned();
+            self.report_with_hint(Location::root().key("lock").key("nodes"), message, Some(hint));
+        }
         let (message, hint) = match lock.connection() {
             None if lock.is_database() && lock.expiry().is_by_workers() => (
                 "the database cannot judge a lease by a worker's clock",

@@ -173,10 +173,12 @@ impl Checker<'_> {
             let hint = format!("use it with {}", list(library.services(), "or"));
             self.report_with_hint(location.key("client"), message, Some(hint));
         }
-        if let Some(preset) = worker.client.filter(|preset| preset.server().is_some() && lock.has_regions()) {
+        if let Some(preset) = worker.client.filter(|preset| {
+            preset.server().is_some() && lock.nodes().len() > 1 && (lock.has_regions() || lock.is_database())
+        }) {
             self.report(
                 location.key("client"),
-                format!("`{}` has one server, and no regions", preset.name()),
+                format!("`{}` has one server, and no regions or standbys", preset.name()),
             );
         }
         if let Some(ttl) = worker.ttl {

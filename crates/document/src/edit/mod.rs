@@ -219,14 +219,14 @@ impl Document {
             return;
         }
         let old = KINDS.iter().find(|known| Some(known.name) == lock.get("kind").and_then(Value::as_str));
-        let was_cluster = old.is_none_or(|old| old.shape != Shape::SingleRecord);
+        let is_same_service = old.is_some_and(|old| old.phrases.service == new.phrases.service);
         let is_common_key = |key: &&str| matches!(*key, "kind" | "nodes" | "ttl");
         let others: Vec<String> = lock.keys().filter(|key| !is_common_key(key)).map(str::to_owned).collect();
         for key in others {
             lock.remove(&key);
         }
-        // The servers of a cluster do not become regions.
-        let most = if new.shape == Shape::SingleRecord && was_cluster { 1 } else { new.nodes_max };
+        // The servers of another service do not become regions or standbys.
+        let most = if new.shape == Shape::SingleRecord && !is_same_service { 1 } else { new.nodes_max };
         let gone = match lock.get_mut("nodes") {
             Some(Value::Array(nodes)) if nodes.len() > most => nodes.split_off(most),
             Some(_) | None => Vec::new(),

@@ -62,7 +62,7 @@ impl<'a> Client<'a> {
             on_loss: renew.on_loss.unwrap_or(defaults.on_loss),
             retransmit: renew.retransmit.unwrap_or(defaults.retransmit),
             wait: scenario.wait(worker),
-            renews: renew.automatic != Some(false),
+            renews: renew.automatic.unwrap_or(defaults.renews || renew.every.is_some()),
             renew,
             lock,
         }

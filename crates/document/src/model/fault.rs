@@ -278,7 +278,7 @@ faults! {
         /// The host, or a process on it.
         on: String,
     }
-    /// An operator promotes a replica to primary. Only with `lock.kind = "redis-replicated"`.
+    /// An operator promotes a replica to primary. Only with `lock.kind = "redis-replicated"`, or with a standby of PostgreSQL.
     Promote {
         /// The replica: the name of a server, or "follower".
         on: String,

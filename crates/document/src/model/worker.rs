@@ -254,7 +254,7 @@ pub struct Renew {
     /// Interval at which the client checks this condition. Default: "0s", at the exact time.
     pub check_every: Option<Dur>,
     /// Renews the lease until the worker releases the lock. Default: true. If false, the worker must
-    /// finish before its lease expires.
+    /// finish before its lease expires. The holder of an advisory lock tests its connection instead, by default only if `every` is set.
     pub automatic: Option<bool>,
     /// Clock with which the client schedules its renewals. Default: "monotonic".
     pub schedule: Option<ClockKind>,

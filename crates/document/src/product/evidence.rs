@@ -179,6 +179,7 @@ impl Client<'_> {
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
     /// service, a "paused-server" of it, a "transaction-lock" and "writes-in-transaction" under it,
     /// "unconfirmed-reads" of a leader, "replicas-without-lag", a fence with a "deleted-token", a "stream", "regions",
+    /// "copies" on further servers, an "assumed-lag" of these,
     /// a "margin-within-tick" of ZooKeeper,
     /// "work-after-renewals", or "long-work" that also outlasts the last lease.
     pub fn is_on(&self, key: &str) -> bool {
@@ -194,6 +195,8 @@ impl Client<'_> {
                     && store.iter().any(|store| store.is_in_database_of(&self.lock))
             }
             "replicas-without-lag" => self.lock.has_replicas_without_lag(),
+            "assumed-lag" => self.lock.assumed_lag().is_some(),
+            "copies" => self.lock.nodes().len() > 1,
             "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
             "worker.every" => self.worker.every.is_some(),
             "worker.sidecar" => self.worker.sidecar.is_some(),

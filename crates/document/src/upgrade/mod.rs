@@ -3,6 +3,7 @@
 //! Every text, path and value passes through this module on its way into a [`Document`], so the tree
 //! of values has only current names. The text stays as it was written until the document is edited.
 
+mod defaults;
 mod limits;
 mod names;
 mod outdated;
@@ -25,6 +26,7 @@ impl Document {
             self.root = root;
         }
         self.note_old_limits(had_horizon);
+        self.keep_old_lease();
         if conflicts.is_empty() { Ok(self) } else { Err(self.problems(conflicts)) }
     }
 

@@ -102,7 +102,7 @@ impl Explainer<'_> {
             (!client.renews && !lock.never_expires() && !self.was_lease_in_time())
                 .then_some(WorkerSetting::NoRenewal),
             ran_out,
-            |worker| renew(worker).automatic = None,
+            |worker| renew(worker).automatic = Some(true),
         );
         let has_reached = |most: Span| self.subject.lost().is_some_and(|(lost, _)| at + most <= lost);
         add(

@@ -159,7 +159,8 @@ impl WaitWords<'_> {
                     by(leader, &format!("went down at {}, and {service} had no {role}", instant(crash)));
                 let Some(replicas) = run.scenario.lock.replicas() else { return vacancy };
                 vacancy.then(&format!(
-                    ": Sentinel waits {} before a promotion",
+                    ": {} waits {} before a promotion",
+                    run.scenario.lock.kind().phrases.promoter,
                     rounded_length(replicas.down_after)
                 ))
             }

@@ -42,6 +42,16 @@ impl RemedyKind {
             Self::WaitForReplica | Self::WaitForReplicas => {
                 "Send WAIT after SET, on the same connection, and start the work only if it counts enough replicas."
             }
+            Self::SynchronousCommit => {
+                "Promote only a standby that was synchronous. While none answers, each commit waits: do not cancel it, because it then reports success."
+            }
+            Self::StrongConsistency => {
+                "The table must be new or empty, and have exactly three regions, of which one can be a witness. It has no TTL and no transactions, so data that needs them must be in another table."
+            }
+            Self::CpSubsystem => {
+                "It needs at least three members and a restart of the cluster. Since Hazelcast 5.5, only the Enterprise Edition has it."
+            }
+            Self::KeepLog => "Only the Enterprise Edition of Hazelcast has CP Subsystem Persistence.",
             Self::StopOnLoss | Self::StopAtOnce => "The work must be safe to interrupt.",
             Self::CountFromRequest | Self::CheckBeforeWrite => {
                 "If the library does not tell when the lease ends, your program must keep that time itself."

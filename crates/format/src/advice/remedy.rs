@@ -132,8 +132,16 @@ catalogue! {
         "a lock that ends with its transaction", "tie the lock to its transaction";
     WaitForReplicas Correction Any "replicas",
         "grants that wait for the replicas", "let grants wait for the replicas";
+    SynchronousCommit Correction Any "replicas",
+        "commits that wait for a standby", "let commits wait for a standby";
     WaitForReplica Addition Any "replicas",
         "grants that wait for one replica", "let grants wait for one replica";
+    CpSubsystem Correction Any "replicas",
+        "a lock in the CP Subsystem", "turn the CP Subsystem on";
+    KeepLog Correction Any "persistence",
+        "members that keep their log on disk", "let the members keep their log on disk";
+    SyncEachChange Correction Any "persistence",
+        "a server that syncs each change before it answers", "sync each change before the answer";
     Persistence Correction Any "persistence",
         "locks that are on disk before they are granted", "write locks to disk before they are granted";
     ReleaseLostClaim Correction Any "release",
@@ -339,6 +347,8 @@ catalogue! {
         "if {stores} is in the lock's database, write on the lock's own connection";
     GiveUpLater Correction KeepOnly "deadline",
         "workers that try to renew until their lease ends", "try to renew until the lease ends";
+    StrongConsistency Correction Any "quorum",
+        "a global table with strong consistency", "use a global table with strong consistency";
     OneRegion Correction Any "quorum",
         "one region for all requests to the lock", "send all requests to the lock to one region";
 }

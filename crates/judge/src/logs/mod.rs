@@ -2,8 +2,8 @@
 //! and their commits. A Redis primary has no log, so each of its grants stands for an entry.
 
 mod grants;
+mod of_copies;
 mod of_raft;
-mod of_redis;
 
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -111,7 +111,7 @@ impl ServerLogs {
                 grants::assign(&mut logs, facts, topology, lock);
                 logs
             }
-            Shape::PrimaryWithReplicas => of_redis::logs(trace, facts),
+            Shape::PrimaryWithReplicas => of_copies::logs(trace, facts),
             Shape::IndependentMajority | Shape::SingleRecord | Shape::NoService => Self::default(),
         }
     }

@@ -101,6 +101,12 @@ impl<M: Machine> World<M> {
                 );
             }
             FaultAction::PowerOff { .. } => {
+                for process in affected.processes.iter() {
+                    let start = &mut self.processes[process.index()].next_start;
+                    if *start == StartReason::Restart {
+                        *start = StartReason::PowerOn;
+                    }
+                }
                 let down = Outage { fault: id, mode: FailureMode::Silent, ends };
                 return self.crash_all(&affected.processes, down, fault_record, trace);
             }
@@ -341,8 +347,7 @@ impl<M: Machine> World<M> {
         if !state.down.is_empty() {
             return;
         }
-        let start =
-            if std::mem::take(&mut state.restored) { StartReason::Restored } else { StartReason::Restart };
+        let start = std::mem::replace(&mut state.next_start, StartReason::Restart);
         state.inbox.push_back(Pending::Boot(cause));
         self.machines[process.index()] = Rc::new(self.started(process, start));
         self.schedule_inbox(process);
@@ -356,7 +361,7 @@ impl<M: Machine> World<M> {
             let state = &mut self.processes[process.index()];
             state.down.retain(|down| down.ends);
             if let Some(disks) = &disks {
-                state.restored = true;
+                state.next_start = StartReason::Restored;
                 state.disk.content = disks[affected.source.unwrap_or(process).index()].clone();
                 if state.disk.write_loss_faults > 0 {
                     state.disk.persisted = Some(state.disk.content.clone());

@@ -76,9 +76,15 @@ fn lock(lock: &Lock, found: &mut Vec<String>) {
     if lock.never_expires() {
         found.push("lock.ttl: locks without expiry are not supported".to_owned());
     }
+    if lock.is_database() && lock.replicas().is_some() {
+        found.push("lock.nodes: standbys are not supported; leave one server".to_owned());
+    }
     match lock {
         Lock::Etcd(_) | Lock::Redis(_) | Lock::Zookeeper(_) => {}
         Lock::PostgresRow(row) => {
+            if row.sync_every != document::Dur::default() {
+                found.push("lock.sync_every: PostgreSQL syncs each commit; use --set lock.sync_every=0s".to_owned());
+            }
             if row.timestamps == Timestamps::Client {
                 found.push("lock.timestamps: only the server's clock is supported; use --set lock.timestamps=server".to_owned());
             }

@@ -3,7 +3,7 @@
 use kernel::{Map, Mono, ProcessId, Span, Wall};
 
 use super::{Reply, Request};
-use crate::service::ServiceOutput;
+use crate::service::{HeldGrant, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
 /// Lease of a claim without expiry. No simulation reaches its end.
@@ -27,7 +27,7 @@ pub struct Claim {
 }
 
 /// Claims by lock name.
-#[derive(Clone, Debug, Default, kernel::TraceText)]
+#[derive(Clone, Debug, Default)]
 pub struct ClaimTable(Map<Key, Claim>);
 
 impl Claim {
@@ -66,6 +66,15 @@ impl ClaimTable {
         if let Some(old) = old.filter(|old| replaces_own && claim.is_none_or(|new| new.nonce != old.nonce)) {
             out.note(freed(lock, &old, Freed::Replaced));
         }
+    }
+
+    pub(crate) fn grants(&self) -> Vec<HeldGrant> {
+        let grant = |(lock, claim): (&Key, &Claim)| HeldGrant {
+            lock: lock.clone(),
+            grant: GrantId(claim.nonce),
+            lease: LeaseId(claim.nonce),
+        };
+        self.iter().map(grant).collect()
     }
 
     /// Returns the leases of all claims.

@@ -2,15 +2,15 @@
 
 use super::DynamodbItem;
 use crate::claim::RowClaim;
+use crate::global_table::{GlobalTable, TableConsistency, strongly_consistent};
 use crate::kinds::prelude::*;
-use crate::regions::{self, Region};
 
 /// A lease in a DynamoDB item with an expiry time.
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Name of the table, as a list with one name. Default: ["n1"].
+    /// Name of the table, or the names of the regions of a global table, 2 or 3. Default: ["n1"].
     #[serde(default = "nodes::<1>")]
     pub nodes: Vec<String>,
     /// Duration of a lease. At least "1ms", or "never". Default: "10s".
@@ -38,6 +38,27 @@ pub struct Settings {
     /// Time that the service needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
+    /// Consistency mode of a global table. Default: "eventual", as in DynamoDB.
+    #[serde(default)]
+    pub consistency: TableConsistency,
+    /// Time between a write in one region and its transmission to the others. Default: "1s", an assumption: DynamoDB
+    /// usually takes less, and promises no limit.
+    #[serde(default)]
+    pub lag: Option<Dur>,
+    /// Makes a worker use the next region when its own fails to answer. Default: false, as in the AWS SDKs.
+    #[serde(default)]
+    pub switch_region: bool,
+}
+
+impl Settings {
+    fn table(&self) -> GlobalTable {
+        GlobalTable {
+            regions: self.nodes.len(),
+            consistency: self.consistency,
+            lag: self.lag,
+            switches: self.switch_region,
+        }
+    }
 }
 
 const KIND: Kind = Kind {
@@ -59,9 +80,11 @@ const KIND: Kind = Kind {
         Feature::ExpiresOnTime,
     ],
     known_defaults: &[],
-    remedies: &[],
+    remedies: &[RemedyKind::StrongConsistency],
     phrases: Phrases { service: "DynamoDB", ..Phrases::KEY },
 };
+
+const STRONG: Kind = strongly_consistent(&KIND);
 
 impl LockKind for Settings {
     const KIND: &Kind = &KIND;
@@ -78,7 +101,7 @@ impl LockKind for Settings {
                 keeps_latest: self.keep_latest_expiry,
                 key: LockKey::CLOCK_MARGIN,
             },
-            replication: Replication::None,
+            replication: self.table().replication(),
             tokens: Tokens::Numbers,
         }
     }
@@ -91,20 +114,31 @@ impl LockKind for Settings {
         }
     }
 
+    fn kind(&self) -> &'static Kind {
+        if self.table().is_strong() { &STRONG } else { &KIND }
+    }
+
+    fn assumed_lag(&self) -> Option<Span> {
+        self.table().assumed_lag()
+    }
+
+    fn is_on(&self, key: LockKey) -> bool {
+        key == LockKey::SWITCH_REGION && self.switch_region
+    }
+
     fn check(&self, check: &mut Check<'_>) {
+        self.table().check(check);
         check.delay("clock_margin", self.clock_margin);
         check.delay("deleted_after", self.deleted_after);
+        if self.deleted_after.is_some() && self.table().is_strong() {
+            check.report("deleted_after", "a strongly consistent table has no TTL feature");
+        }
         check.counter("epoch", self.epoch, 0);
     }
 
     fn risks(&self, usage: Usage, all: &mut Risks) {
         self.claim.rule().risks(reset!(claim = RowClaim::Atomic), all);
-        regions::risks(
-            &self.nodes,
-            usage,
-            |lock| lock.change(|table: &mut Self| table.nodes.truncate(1)),
-            all,
-        );
+        self.table().risks(usage, |lock| lock.change(|table: &mut Self| table.nodes.truncate(1)), all);
         risk!(all, !self.keep_latest_expiry && self.ttl != Dur::NEVER => keep_latest_expiry = true;
             remedy(RemedyKind::KeepLatestExpiry, "true").cause(Sign::Never, "renewals can shorten the lease"));
         risk!(all, self.deleted_after.is_some() => deleted_after = None;
@@ -115,10 +149,9 @@ impl LockKind for Settings {
 
     fn server(&self, place: Place<'_>) -> ServerConfig {
         let deleted_after = self.deleted_after.map(Span::from);
-        let service = DynamodbItem::new(Token(self.epoch), self.clock_margin.0, deleted_after)
-            .keep_latest_expiry(self.keep_latest_expiry)
-            .in_region(Region::among(place.servers, place.me));
-        single(AnyService::DynamodbItem(service), Durability::BeforeAnswer)
+        let items = DynamodbItem::new(Token(self.epoch), self.clock_margin.0, deleted_after)
+            .keep_latest_expiry(self.keep_latest_expiry);
+        self.table().server(place, &|region| AnyService::DynamodbItem(items.clone().in_region(region)))
     }
 
     fn client(&self) -> ClientKind {

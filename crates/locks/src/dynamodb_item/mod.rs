@@ -16,7 +16,7 @@ use kernel::{Map, Mono, Now, ProcessId, Span, StartReason, Wall};
 use crate::claim::{ClaimTable, Reply, Request, next_token};
 use crate::kinds::{Describe, Peer, StateView};
 use crate::regions::{Arrived, Item, Region};
-use crate::service::{AddHolder, Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, HeldGrant, Service, ServiceOutput};
 use crate::{ClockReading, Key, Note, Token};
 
 /// Table of leases.
@@ -156,6 +156,10 @@ impl Service for DynamodbItem {
         if let Some(region) = &mut self.region {
             region.on_deadline(now, out);
         }
+    }
+
+    fn grants(&self) -> Vec<HeldGrant> {
+        self.held.grants()
     }
 
     fn holders(&self, add: &mut AddHolder<'_>) {

@@ -1,16 +1,16 @@
 //! The DynamoDB Lock Client as a kind of lock.
 
 use super::{RULES, server};
+use crate::global_table::{GlobalTable, TableConsistency, strongly_consistent};
 use crate::kinds::prelude::*;
 use crate::record::{Protocol, RecordRules, Takeover};
-use crate::regions::{self, Region};
 
 /// Amazon's DynamoDB Lock Client.
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Name of the table, as a list with one name. Default: ["n1"].
+    /// Name of the table, or the names of the regions of a global table, 2 or 3. Default: ["n1"].
     #[serde(default = "nodes::<1>")]
     pub nodes: Vec<String>,
     /// The setting leaseDuration: duration of a lease. At least "1ms". Default: "20s".
@@ -29,6 +29,27 @@ pub struct Settings {
     /// Time that the service needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
+    /// Consistency mode of a global table. Default: "eventual", as in DynamoDB.
+    #[serde(default)]
+    pub consistency: TableConsistency,
+    /// Time between a write in one region and its transmission to the others. Default: "1s", an assumption: DynamoDB
+    /// usually takes less, and promises no limit.
+    #[serde(default)]
+    pub lag: Option<Dur>,
+    /// Makes a worker use the next region when its own fails to answer. Default: false, as in the AWS SDKs.
+    #[serde(default)]
+    pub switch_region: bool,
+}
+
+impl Settings {
+    fn table(&self) -> GlobalTable {
+        GlobalTable {
+            regions: self.nodes.len(),
+            consistency: self.consistency,
+            lag: self.lag,
+            switches: self.switch_region,
+        }
+    }
 }
 
 const KIND: Kind = Kind {
@@ -43,9 +64,11 @@ const KIND: Kind = Kind {
     revision_name: "",
     features: &[Feature::ChosenTtl, Feature::Identity, Feature::ExpiresOnTime],
     known_defaults: &[WorkerKey::WAIT],
-    remedies: &[],
+    remedies: &[RemedyKind::StrongConsistency],
     phrases: Phrases { service: "DynamoDB", ..Phrases::KEY },
 };
+
+const STRONG: Kind = strongly_consistent(&KIND);
 
 impl LockKind for Settings {
     const KIND: &Kind = &KIND;
@@ -58,7 +81,7 @@ impl LockKind for Settings {
         Mechanism {
             hold: Hold::Lease,
             expiry: self.takeover.expiry(self.clock_margin.0, LockKey::CLOCK_MARGIN),
-            replication: Replication::None,
+            replication: self.table().replication(),
             tokens: Tokens::None,
         }
     }
@@ -67,25 +90,32 @@ impl LockKind for Settings {
         (key == LockKey::CLOCK_MARGIN).then_some(self.clock_margin.0)
     }
 
+    fn kind(&self) -> &'static Kind {
+        if self.table().is_strong() { &STRONG } else { &KIND }
+    }
+
+    fn assumed_lag(&self) -> Option<Span> {
+        self.table().assumed_lag()
+    }
+
+    fn is_on(&self, key: LockKey) -> bool {
+        key == LockKey::SWITCH_REGION && self.switch_region
+    }
+
     fn check(&self, check: &mut Check<'_>) {
+        self.table().check(check);
         check.delay("clock_margin", self.clock_margin);
     }
 
     fn risks(&self, usage: Usage, all: &mut Risks) {
-        regions::risks(
-            &self.nodes,
-            usage,
-            |lock| lock.change(|table: &mut Self| table.nodes.truncate(1)),
-            all,
-        );
+        self.table().risks(usage, |lock| lock.change(|table: &mut Self| table.nodes.truncate(1)), all);
         self.takeover.risks(reset!(takeover = Takeover::Unchanged), all);
         risk!(all, !self.remember => remember = true;
             remedy(RemedyKind::RememberRecord, "true").cause(Sign::NoLateWork, "each attempt measures the lease anew"));
     }
 
     fn server(&self, place: Place<'_>) -> ServerConfig {
-        let records = server().in_region(Region::among(place.servers, place.me));
-        single(AnyService::Records(records), Durability::BeforeAnswer)
+        self.table().server(place, &|region| AnyService::Records(server().in_region(region)))
     }
 
     fn client(&self) -> ClientKind {

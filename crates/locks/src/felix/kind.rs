@@ -15,10 +15,9 @@ pub struct Settings {
     /// TTL of the lock's key. At least "1ms". Default: "30s".
     #[serde(default = "seconds::<30>")]
     pub ttl: Dur,
-    /// Condition for the acknowledgement of a write. Default: "quorum"; Felix' own default is
-    /// "leader".
+    /// Condition for the acknowledgement of a write. Default: "leader", as in Felix; with `lease_free_reads`, "quorum".
     #[serde(default)]
-    pub consistency: Acknowledgement,
+    pub consistency: Option<Acknowledgement>,
     /// Time between the acknowledgement of a write and its transmission to the replicas. Only with
     /// `consistency = "leader"`. Default: "100ms".
     #[serde(default = "millis::<100>")]
@@ -48,12 +47,11 @@ pub struct Settings {
 }
 
 /// Condition under which a Felix cache acknowledges a write.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Read)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Consistency"))]
 #[serde(rename_all = "kebab-case")]
 pub enum Acknowledgement {
     /// A majority of the replicas has stored the write.
-    #[default]
     Quorum,
     /// The key's owner has received the write. The replicas receive it later.
     Leader,
@@ -63,15 +61,23 @@ pub enum Acknowledgement {
 }
 
 impl Settings {
+    fn consistency(&self) -> Acknowledgement {
+        self.consistency.unwrap_or(if self.lease_free_reads {
+            Acknowledgement::Quorum
+        } else {
+            Acknowledgement::Leader
+        })
+    }
+
     fn log(&self) -> Log<'_> {
-        let asks_majority = self.consistency == Acknowledgement::Quorum && self.lease_free_reads;
+        let asks_majority = self.consistency() == Acknowledgement::Quorum && self.lease_free_reads;
         Log {
             leader: self.leader.as_deref(),
             term: self.term,
             heartbeat: self.heartbeat,
             election_timeout: self.election_timeout,
             reads: if asks_majority { Reads::ReadIndex } else { Reads::Lease },
-            lag: (self.consistency == Acknowledgement::Leader).then_some(self.lag.0),
+            lag: (self.consistency() == Acknowledgement::Leader).then_some(self.lag.0),
         }
     }
 }
@@ -123,25 +129,25 @@ impl LockKind for Settings {
     fn check(&self, check: &mut Check<'_>) {
         self.log().check("term", &self.nodes, check);
         check.delay("lag", self.lag);
-        if self.lease_free_reads && self.consistency != Acknowledgement::Quorum {
+        if self.lease_free_reads && self.consistency() != Acknowledgement::Quorum {
             check.report("lease_free_reads", "this key requires `consistency = \"quorum\"`");
         }
     }
 
     fn risks(&self, _: Usage, all: &mut Risks) {
         use Acknowledgement::{Leader, Memory, Quorum};
-        risk!(all, self.consistency == Leader => consistency = Quorum;
+        risk!(all, self.consistency() == Leader => consistency = Some(Quorum);
             remedy(RemedyKind::WaitForReplicas, "quorum")
             .cause(Sign::ForgottenByReplica, IS_ASYNCHRONOUS)
             .warning(Rule::LockLostOnFailover, &lost_on_failover("A broker that becomes the owner", self.lag.0)));
-        risk!(all, self.consistency == Memory => consistency = Quorum;
+        risk!(all, self.consistency() == Memory => consistency = Some(Quorum);
             remedy(RemedyKind::WaitForReplicas, "quorum").cause(Sign::Forgotten, "Felix keeps nothing on disk"));
-        risk!(all, self.consistency == Quorum && !self.lease_free_reads => lease_free_reads = true;
+        risk!(all, self.consistency() == Quorum && !self.lease_free_reads => lease_free_reads = true;
             remedy(RemedyKind::ConfirmedReads, "true"));
     }
 
     fn server(&self, place: Place<'_>) -> ServerConfig {
-        let consistency = match self.consistency {
+        let consistency = match self.consistency() {
             Acknowledgement::Memory => {
                 return single(AnyService::Felix(MemoryCache::default()), Durability::Never);
             }
@@ -156,6 +162,6 @@ impl LockKind for Settings {
     }
 
     fn kind(&self) -> &'static Kind {
-        if self.consistency == Acknowledgement::Memory { &IN_MEMORY } else { &KIND }
+        if self.consistency() == Acknowledgement::Memory { &IN_MEMORY } else { &KIND }
     }
 }

@@ -26,10 +26,12 @@
 
 mod client;
 mod kind;
+mod partition;
 mod replica;
 
 pub use client::Protocol;
 pub use kind::Settings;
+pub use partition::Partition;
 pub use replica::LockRequest;
 pub use replica::{FencedLock, Hazelcast, Session};
 

@@ -75,6 +75,10 @@ impl Hazelcast {
         self.sessions.get(&session).map(|session| session.client)
     }
 
+    pub(super) fn begin_scans(&mut self, now: Now) {
+        self.next_scan = Some(now.mono + SCAN_EVERY);
+    }
+
     fn create_session(&mut self, client: ProcessId, now: Now) -> Reply {
         self.last_session += 1;
         self.sessions.insert(self.last_session, Session { client, version: 0, expires: now.wall + self.ttl });
@@ -287,7 +291,7 @@ impl Replica for Hazelcast {
     /// Extends every session by one heartbeat interval, because heartbeats may have been lost while
     /// there was no leader.
     fn on_elected(&mut self, term: u64, now: Now, out: &mut ServiceOutput) {
-        self.next_scan = Some(now.mono + SCAN_EVERY);
+        self.begin_scans(now);
         let mut leases = Vec::new();
         for (&session, info) in &mut self.sessions {
             info.expires = info.expires + self.heartbeat;
@@ -317,7 +321,7 @@ impl Replica for Hazelcast {
         if !is_leader || self.next_scan.is_none_or(|due| due > now.mono) {
             return;
         }
-        self.next_scan = Some(now.mono + SCAN_EVERY);
+        self.begin_scans(now);
         let over = self.sessions.iter().filter(|(_, info)| info.expires <= now.wall);
         let sessions: Vec<(u64, u64)> = over.map(|(session, info)| (*session, info.version)).collect();
         if !sessions.is_empty() {

@@ -132,7 +132,7 @@ pub enum Feature {
 }
 
 /// Phrases for descriptions of events. "Its" refers to the worker.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Phrases {
     /// Name of the service in a sentence.
     pub service: &'static str,
@@ -148,8 +148,8 @@ pub struct Phrases {
     pub on_release: &'static str,
     /// Reason why a waiting worker is notified.
     pub told: &'static str,
-    /// Warning for a document without `ttl`, if newer versions of the service have another default.
-    pub old_default_ttl: Option<&'static str>,
+    /// What promotes a replica.
+    pub promoter: &'static str,
 }
 
 impl Phrases {
@@ -162,7 +162,7 @@ impl Phrases {
         on_expiry: "the service deletes its key",
         on_release: "its key is deleted",
         told: "the key that it waited for was deleted",
-        old_default_ttl: None,
+        promoter: "the failover manager",
     };
     /// The phrases for a lock that is held or free.
     pub(crate) const LOCK: Self = Self {

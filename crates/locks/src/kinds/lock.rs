@@ -78,6 +78,10 @@ impl Lock {
     pub fn disk_latency(&self) -> Dur {
         each!(self, settings => settings.disk_latency())
     }
+    /// Returns the lag of the copies, if the service has any and the document does not state it.
+    pub fn assumed_lag(&self) -> Option<Span> {
+        each!(self, settings => settings.assumed_lag())
+    }
     /// Returns the instants at which other clients of the service write a key.
     pub fn background_writes(&self) -> &[Dur] {
         each!(self, settings => settings.background_writes())
@@ -103,6 +107,7 @@ impl Lock {
     pub fn client_defaults(&self) -> ClientDefaults {
         let usual = ClientDefaults {
             margin: Span::ZERO,
+            renews: true,
             renew_every: Span::from_micros(self.granted_ttl().as_micros() / 3),
             timeout: Span::from_secs(1),
             retry: Span::from_millis(500),

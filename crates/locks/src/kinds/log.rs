@@ -85,7 +85,14 @@ impl Log<'_> {
 
     pub(crate) fn member_config(&self, place: Place<'_>, service: AnyReplica) -> MemberConfig {
         let (raft, leader) = (self.raft(place), self.first_leader(place.nodes, place.servers));
-        MemberConfig { raft, service, leader, snapshot_every: SNAPSHOT_EVERY, connects_to_leader: false }
+        MemberConfig {
+            raft,
+            service,
+            leader,
+            snapshot_every: SNAPSHOT_EVERY,
+            connects_to_leader: false,
+            keeps_log: true,
+        }
     }
 
     pub(crate) fn member(&self, place: Place<'_>, service: AnyReplica) -> ServerConfig {

@@ -139,6 +139,7 @@ pub struct Replicas {
     pub down_after: Span,
     /// Number of replicas for which a grant waits.
     pub wait: u32,
+    /// Time after which such a grant fails; zero if it waits without a limit.
     pub wait_timeout: Span,
 }
 

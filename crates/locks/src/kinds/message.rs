@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::{ProcessId, Wall};
 
 use super::{HolderRequest as _, Reply, Request, RequestPurpose};
-use crate::{Key, claim, etcd, redis_replicated, regions, replicated};
+use crate::{Key, claim, copies, etcd, regions, replicated};
 
 /// Message between servers and clients.
 #[derive(Clone, Debug, kernel::TraceText)]
@@ -43,8 +43,8 @@ pub enum Msg {
 /// Message between the servers of one service, without a replicated log.
 #[derive(Clone, Debug, kernel::TraceText)]
 pub enum Peer {
-    /// Between a Redis primary and its replicas.
-    Redis(redis_replicated::Peer),
+    /// Between a primary and its replicas.
+    Copies(copies::Peer),
     /// Between the regions of a global table.
     Region(regions::Peer),
 }
@@ -82,9 +82,9 @@ pub(crate) enum ClientMessage {
 }
 
 impl Msg {
-    /// Returns the message with which an operator promotes a Redis replica to primary.
+    /// Returns the message with which an operator promotes a replica to primary.
     pub fn promote() -> Self {
-        Self::Peer(Rc::new(Peer::Redis(redis_replicated::Peer::Promote)))
+        Self::Peer(Rc::new(Peer::Copies(copies::Peer::Promote)))
     }
 
     /// Returns the message with which an operator deletes a lock, if `holder` has it or is `None`.

@@ -54,6 +54,9 @@ pub(crate) trait LockKind: Any + Keys {
     fn expires_after(&self) -> Span {
         self.granted_ttl().0
     }
+    fn assumed_lag(&self) -> Option<Span> {
+        None
+    }
     fn background_writes(&self) -> &[Dur] {
         &[]
     }

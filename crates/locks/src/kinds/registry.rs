@@ -60,11 +60,11 @@ macro_rules! locks {
         }
         servers! {
             /// Lock service on a replicated log.
-            AnyReplica: Replica { $($($Kind = crate::$module::$Replica,)?)* }
+            AnyReplica: Replica { $($($Kind = crate::$module::$Replica,)?)* Logged = crate::replicated::Logged, }
         }
         servers! {
             /// Lock service that a single server keeps.
-            AnyService: Service { $($($Kind = crate::$module::$Service,)?)* Records = record::Records, }
+            AnyService: Service { $($($Kind = crate::$module::$Service,)?)* Records = record::Records, Copies = crate::copies::Copies, }
         }
     };
 }
@@ -84,7 +84,7 @@ macro_rules! servers {
             pub(crate) fn get_mut(&mut self) -> &mut dyn $Trait {
                 match self { $(Self::$Kind(server) => server,)* }
             }
-            pub(super) fn describe(&self, view: &mut StateView<'_>) {
+            pub(crate) fn describe(&self, view: &mut StateView<'_>) {
                 match self { $(Self::$Kind(server) => server.describe(view),)* }
             }
         }
@@ -195,9 +195,9 @@ locks! { $
     /// Consul: sessions and keys. After a session is invalidated, its locks cannot be acquired for
     /// the lock-delay.
     Consul = consul, protocol Consul, replica Consul;
-    /// Hazelcast: a FencedLock. Its sessions are stored in a replicated log and expire by the
-    /// leader's wall clock.
-    Hazelcast = hazelcast, protocol Hazelcast, replica Hazelcast;
+    /// Hazelcast: a FencedLock. Its sessions expire by the wall clock of the leading member. Only the CP Subsystem
+    /// keeps them in a replicated log.
+    Hazelcast = hazelcast, protocol Hazelcast, replica Hazelcast, service Partition;
     /// Chubby: sessions with a grace period. The fencing token is the lock's generation. After a
     /// holder's session has expired, its lock cannot be acquired for the lock-delay.
     Chubby = chubby, protocol Chubby, replica Chubby;
@@ -207,7 +207,7 @@ locks! { $
     /// fencing token.
     Redis = redis, service Redis;
     /// Redis with asynchronous replicas. When the primary fails, a replica is promoted.
-    RedisReplicated = redis_replicated, service RedisReplicated;
+    RedisReplicated = redis_replicated;
     /// Redlock: the same key on several independent Redis servers. A client that has set the key on
     /// a majority of them holds the lock.
     Redlock = redlock, client Redlock;

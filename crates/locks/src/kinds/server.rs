@@ -35,12 +35,9 @@ impl ServerConfig {
         match self {
             Self::Etcd(config) => Server::Etcd(Box::new(match (start, disk) {
                 (StartReason::First, _) => etcd::Server::open(config.clone(), rng),
-                (StartReason::Restart, Disk::Etcd(disk)) => etcd::Server::start(config.clone(), disk, rng),
                 (StartReason::Restored, Disk::Etcd(disk)) => etcd::Server::restore(config.clone(), disk, rng),
-                (
-                    StartReason::Restart | StartReason::Restored,
-                    Disk::Empty | Disk::Single(_) | Disk::Member(_),
-                ) => etcd::Server::start(config.clone(), &etcd::ServerDisk::default(), rng),
+                (_, Disk::Etcd(disk)) => etcd::Server::start(config.clone(), disk, rng),
+                _ => etcd::Server::start(config.clone(), &etcd::ServerDisk::default(), rng),
             })),
             Self::Single(config) => {
                 let disk = match disk {
@@ -51,13 +48,10 @@ impl ServerConfig {
             }
             Self::Member(config) => Server::Member(Box::new(match (start, disk) {
                 (StartReason::First, _) => replicated::Member::open(config.clone(), rng),
-                (StartReason::Restart | StartReason::Restored, Disk::Member(disk)) => {
+                (_, Disk::Member(disk)) if config.keeps_log || start == StartReason::Restored => {
                     replicated::Member::start(config.clone(), disk, rng)
                 }
-                (
-                    StartReason::Restart | StartReason::Restored,
-                    Disk::Empty | Disk::Single(_) | Disk::Etcd(_),
-                ) => replicated::Member::start(config.clone(), &replicated::MemberDisk::default(), rng),
+                _ => replicated::Member::start(config.clone(), &replicated::MemberDisk::default(), rng),
             })),
         }
     }

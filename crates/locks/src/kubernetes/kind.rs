@@ -168,6 +168,7 @@ impl LockKind for Settings {
     fn client_defaults(&self, _usual: ClientDefaults) -> ClientDefaults {
         let stops_after = self.retry.0 + self.deadline();
         ClientDefaults {
+            renews: true,
             margin: self.ttl.0.saturating_sub(stops_after),
             renew_every: self.retry.0,
             // As `resourcelock.NewFromKubeconfig` and controller-runtime.

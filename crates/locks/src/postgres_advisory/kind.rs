@@ -6,13 +6,14 @@ use kernel::{Keepalive, Machine, Plan, ProcessId};
 
 use super::{Config, Pool, Postgres, Protocol};
 use crate::kinds::prelude::*;
+use crate::standbys::{Standbys, with_standbys};
 
 /// PostgreSQL advisory locks. They have no `ttl`: a lock lasts as long as its connection.
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Name of the server, as a list with one name. Default: ["n1"].
+    /// Names of the servers, 1 to 9: the primary, and then its standbys in the order of their promotion. Default: ["n1"].
     #[serde(default = "nodes::<1>")]
     pub nodes: Vec<String>,
     /// Scope of a lock. Default: "session".
@@ -53,6 +54,10 @@ pub struct Settings {
     /// closes the connection, 1 to 100. Default: 9.
     #[serde(default = "number::<9>")]
     pub keepalives_count: u64,
+    /// Time after a check without an answer until the primary counts as down. A standby is promoted 0.3 to 1.3 s later.
+    /// Default: "30s", the `ttl` of Patroni. PostgreSQL promotes no standby by itself.
+    #[serde(default)]
+    pub down_after: Option<Dur>,
 }
 
 /// Scope of an advisory lock.
@@ -86,6 +91,12 @@ pub enum Pooler {
 const TCP_RETRANSMISSION: Span = Span::from_secs(924);
 
 impl Settings {
+    // A standby never gets an advisory lock, so neither its lag nor a synchronous commit matters.
+    fn standbys(&self) -> Standbys {
+        let count = self.nodes.len().saturating_sub(1);
+        Standbys { count, lag: None, down_after: self.down_after, synchronous: 0 }
+    }
+
     fn connection(&self) -> Connection {
         let connection = Connection {
             keepalive: self.keepalives_idle.0 + self.keepalives_interval.0.times(self.keepalives_count),
@@ -103,7 +114,7 @@ const KIND: Kind = Kind {
     about: "A lock that lasts as long as a connection: no lease, no token. The server notices a lost holder when TCP does. A restart frees all locks.",
     shape: Shape::SingleRecord,
     nodes_min: 1,
-    nodes_max: 1,
+    nodes_max: NODES_MAX,
     ttl_min: Dur(Span::ZERO),
     ttl_max: None,
     wait_support: WaitSupport::Queue,
@@ -113,6 +124,8 @@ const KIND: Kind = Kind {
     remedies: &[RemedyKind::WriteOnLockConnection],
     phrases: Phrases { service: "PostgreSQL", ..Phrases::KEY },
 };
+
+const WITH_STANDBYS: Kind = with_standbys(&KIND);
 
 impl LockKind for Settings {
     const KIND: &Kind = &KIND;
@@ -135,7 +148,7 @@ impl LockKind for Settings {
         Mechanism {
             hold: Hold::Connection(self.connection()),
             expiry: Expiry::Never,
-            replication: Replication::None,
+            replication: self.standbys().replication(),
             tokens: Tokens::None,
         }
     }
@@ -145,11 +158,16 @@ impl LockKind for Settings {
             LockKey::KEEPALIVES_IDLE => Some(self.keepalives_idle.0),
             LockKey::KEEPALIVES_INTERVAL => Some(self.keepalives_interval.0),
             LockKey::IDLE_TIMEOUT => self.connection().idle_timeout,
-            _ => None,
+            _ => self.standbys().timer(key),
         }
     }
 
+    fn kind(&self) -> &'static Kind {
+        if self.nodes.len() > 1 { &WITH_STANDBYS } else { &KIND }
+    }
+
     fn check(&self, check: &mut Check<'_>) {
+        self.standbys().check(check);
         check.interval("server_lifetime", self.server_lifetime);
         check.interval("server_idle_timeout", self.server_idle_timeout);
         check.interval("idle_timeout", self.idle_timeout);
@@ -168,6 +186,13 @@ impl LockKind for Settings {
             .warning(Rule::PooledSessionLock, "The pooler can run the unlock on another connection than the lock. The lock then stays locked, or two workers on the same connection hold it."));
         risk!(all, connection.shares_sessions() => scope = AdvisoryScope::Transaction;
             remedy(RemedyKind::TransactionScope, "transaction"));
+        if self.nodes.len() > 1 {
+            let reset: Reset = |lock| lock.change(|server: &mut Self| server.nodes.truncate(1));
+            all.push_mut(Risk::new("nodes", reset)).warning(
+                Rule::LockLostOnFailover,
+                "A standby has no advisory locks, even if it is synchronous. Once it is promoted, it grants them again.",
+            );
+        }
         if let Some(idle) = connection.idle_timeout {
             let clause = format!("the server closes connections that are idle for {}", rounded_length(idle));
             all.push_mut(Risk::new("idle_timeout", reset!(idle_timeout = None)))
@@ -175,7 +200,7 @@ impl LockKind for Settings {
         }
     }
 
-    fn server(&self, _: Place<'_>) -> ServerConfig {
+    fn server(&self, place: Place<'_>) -> ServerConfig {
         let keepalive = Keepalive {
             idle: self.keepalives_idle.0,
             interval: self.keepalives_interval.0,
@@ -188,7 +213,7 @@ impl LockKind for Settings {
         });
         let service =
             Postgres::new(Config { scope: self.scope, keepalive }, pool).close_idle_after(idle_timeout);
-        single(AnyService::PostgresAdvisory(service), Durability::Never)
+        self.standbys().server(place, AnyService::PostgresAdvisory(service), Durability::Never)
     }
 
     fn client(&self) -> ClientKind {
@@ -199,13 +224,14 @@ impl LockKind for Settings {
         key == LockKey::POOLER && self.pooler != Pooler::None
     }
 
-    // There is no lease to renew: the client checks its connection.
+    // There is no lease to renew: only the user's own code tests the connection.
     fn client_defaults(&self, usual: ClientDefaults) -> ClientDefaults {
-        ClientDefaults { renew_every: Span::from_secs(10), ..usual }
+        ClientDefaults { renews: false, renew_every: Span::from_secs(10), ..usual }
     }
 
     // A client that gets no answer to its release closes its connection, and that is retransmitted instead.
-    fn connect<M: Machine>(&self, _servers: &[ProcessId], plan: &mut Plan<M>) {
+    fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {
+        self.standbys().connect(servers, plan);
         plan.retransmit_closes(TCP_RETRANSMISSION);
     }
 
@@ -214,6 +240,6 @@ impl LockKind for Settings {
     }
 
     fn keys_beyond(&self, _sample: &str) -> Vec<(bool, &'static str)> {
-        vec![(self.keepalives_idle != Dur::secs(30), "keepalives_idle")]
+        vec![(self.nodes.len() > 1, "nodes"), (self.keepalives_idle != Dur::secs(30), "keepalives_idle")]
     }
 }

@@ -1,16 +1,19 @@
 //! A row in PostgreSQL as a kind of lock.
 
+use kernel::{Machine, Plan, ProcessId};
+
 use super::PostgresRow;
 use crate::claim::RowClaim;
 use crate::dynamodb_item::DynamodbItem;
 use crate::kinds::prelude::*;
+use crate::standbys::{Standbys, with_standbys};
 
 /// A lease in a row of a PostgreSQL table.
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Name of the server, as a list with one name. Default: ["n1"].
+    /// Names of the servers, 1 to 9: the primary, and then its standbys in the order of their promotion. Default: ["n1"].
     #[serde(default = "nodes::<1>")]
     pub nodes: Vec<String>,
     /// Duration of a lease. At least "1ms", or "never". Default: "10s".
@@ -33,6 +36,33 @@ pub struct Settings {
     /// Time that the disk needs for a commit. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
+    /// Interval at which a server without standbys syncs its changes to the disk, like the sync_interval of NATS. A
+    /// `power-off` loses those since. Default: "0s", it syncs each change before the answer, as PostgreSQL does.
+    #[serde(default)]
+    pub sync_every: Dur,
+    /// Replication lag: time between a commit on the primary and its transmission to the standbys. Default: "100ms", an
+    /// assumption: the real one depends on the load and the network.
+    #[serde(default)]
+    pub lag: Option<Dur>,
+    /// Time after a check without an answer until the primary counts as down. A standby is promoted 0.3 to 1.3 s later.
+    /// Default: "30s", the `ttl` of Patroni. PostgreSQL promotes no standby by itself.
+    #[serde(default)]
+    pub down_after: Option<Dur>,
+    /// Number of standbys for which each commit waits, as in synchronous_standby_names = 'ANY 1 (*)'. Default: 0, as in
+    /// PostgreSQL.
+    #[serde(default)]
+    pub synchronous_standbys: u32,
+}
+
+impl Settings {
+    fn syncs_late(&self) -> bool {
+        self.sync_every.0 > Span::ZERO
+    }
+
+    fn standbys(&self) -> Standbys {
+        let count = self.nodes.len().saturating_sub(1);
+        Standbys { count, lag: self.lag, down_after: self.down_after, synchronous: self.synchronous_standbys }
+    }
 }
 
 /// Clock from which the expiry times in a row come.
@@ -64,7 +94,7 @@ const KIND: Kind = Kind {
     about: "A row with holder, expiry time and token. The lease expires by the server's wall clock. The token survives a release.",
     shape: Shape::SingleRecord,
     nodes_min: 1,
-    nodes_max: 1,
+    nodes_max: NODES_MAX,
     ttl_min: millis::<1>(),
     ttl_max: None,
     wait_support: WaitSupport::Poll(Dur::secs(1)),
@@ -83,6 +113,8 @@ const KIND: Kind = Kind {
     phrases: Phrases { service: "PostgreSQL", ..Phrases::KEY },
 };
 
+const WITH_STANDBYS: Kind = with_standbys(&KIND);
+
 impl LockKind for Settings {
     const KIND: &Kind = &KIND;
     const SAMPLES: &[LockSample] =
@@ -97,14 +129,32 @@ impl LockKind for Settings {
                 Expiry::Timestamp { margin: Span::ZERO, keeps_latest: false, key: LockKey::TIMESTAMPS }
             }
         };
-        Mechanism { hold: Hold::Lease, expiry, replication: Replication::None, tokens: Tokens::Numbers }
+        Mechanism {
+            hold: Hold::Lease,
+            expiry,
+            replication: self.standbys().replication(),
+            tokens: Tokens::Numbers,
+        }
     }
 
-    fn timer(&self, _: LockKey) -> Option<Span> {
-        None
+    fn timer(&self, key: LockKey) -> Option<Span> {
+        self.standbys().timer(key)
+    }
+
+    fn kind(&self) -> &'static Kind {
+        if self.nodes.len() > 1 { &WITH_STANDBYS } else { &KIND }
+    }
+
+    fn assumed_lag(&self) -> Option<Span> {
+        self.standbys().assumed_lag()
     }
 
     fn check(&self, check: &mut Check<'_>) {
+        self.standbys().check(check);
+        check.delay("sync_every", self.sync_every);
+        if self.syncs_late() && self.nodes.len() > 1 {
+            check.report("sync_every", "only a server without standbys can sync late");
+        }
         check.counter("token", self.token, 0);
         if self.timestamps == Timestamps::Client && self.release == RowRelease::Delete {
             check.report("release", "a release deletes the row only with `timestamps = \"server\"`");
@@ -119,9 +169,17 @@ impl LockKind for Settings {
             remedy(RemedyKind::LastingToken, "keep")
             .cause(Sign::TokenRegression, "releases delete the row with the token")
             .warning(Rule::TokenRestarts, "A release deletes the row, and the next token is 1 again."));
+        risk!(all, self.syncs_late() => sync_every = Dur::default();
+            remedy(RemedyKind::SyncEachChange, "0s").cause(Sign::ForgottenInRestart, "the server does not sync each change to its disk"));
+        if let Replication::Primary(Replicas { lag, wait: 0, .. }) = self.standbys().replication() {
+            all.push_mut(Risk::new("synchronous_standbys", reset!(synchronous_standbys = 1)))
+                .remedy(RemedyKind::SynchronousCommit, "1")
+                .cause(Sign::ForgottenByReplica, IS_ASYNCHRONOUS)
+                .warning(Rule::LockLostOnFailover, &lost_on_failover("A standby that is promoted", lag));
+        }
     }
 
-    fn server(&self, _: Place<'_>) -> ServerConfig {
+    fn server(&self, place: Place<'_>) -> ServerConfig {
         let service = match self.timestamps {
             Timestamps::Server => AnyService::PostgresRow(PostgresRow::new(Token(self.token), self.release)),
             // The row then works like an item in DynamoDB, which has no clock of its own.
@@ -129,7 +187,20 @@ impl LockKind for Settings {
                 AnyService::DynamodbItem(DynamodbItem::new(Token(self.token), Span::ZERO, None))
             }
         };
-        single(service, Durability::BeforeAnswer)
+        let durability = if self.syncs_late() {
+            Durability::SyncedEvery(self.sync_every.0)
+        } else {
+            Durability::BeforeAnswer
+        };
+        self.standbys().server(place, service, durability)
+    }
+
+    fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {
+        self.standbys().connect(servers, plan);
+    }
+
+    fn keys_beyond(&self, _sample: &str) -> Vec<(bool, &'static str)> {
+        vec![(self.nodes.len() > 1, "nodes")]
     }
 
     fn client(&self) -> ClientKind {
@@ -137,7 +208,8 @@ impl LockKind for Settings {
     }
 
     fn longest_takeover(&self, wait: Wait, lease: Option<Span>, trip: Span) -> Option<Span> {
-        let Wait::Poll(every) = wait else { return None };
+        // A commit that waits for a standby takes longer than its round trip.
+        let (Wait::Poll(every), 0) = (wait, self.synchronous_standbys) else { return None };
         Some(lease.unwrap_or_default() + every + trip.times(5))
     }
 }

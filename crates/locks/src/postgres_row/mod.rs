@@ -14,7 +14,7 @@ use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
 use crate::claim::{ClaimTable, Reply, Request, next_token};
 use crate::kinds::{Describe, StateView};
-use crate::service::{AddHolder, Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, HeldGrant, Service, ServiceOutput};
 use crate::{ClockReading, GrantId, Key, Note, Token, database};
 
 /// Smallest time after a deadline. `expires < clock_timestamp()` is strict, and PostgreSQL counts
@@ -95,6 +95,10 @@ impl Service for PostgresRow {
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn grants(&self) -> Vec<HeldGrant> {
+        self.held.grants()
     }
 
     fn holders(&self, add: &mut AddHolder<'_>) {

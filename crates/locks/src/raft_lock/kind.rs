@@ -1,5 +1,7 @@
 //! Raft leadership as a kind of lock.
 
+use std::rc::Rc;
+
 use super::RaftLock;
 use crate::claim;
 use crate::kinds::prelude::*;
@@ -20,6 +22,10 @@ pub struct Settings {
     /// Method by which a node verifies that it leads. Default: "read-index".
     #[serde(default)]
     pub reads: Reads,
+    /// Makes a leader step down when it has not heard from a majority for one election timeout. Default: false, as in
+    /// etcd-io/raft; true with `reads = "lease"`, because a leader's lease relies on it.
+    #[serde(default)]
+    pub check_quorum: Option<bool>,
     /// Name of the leader when the simulation starts, or "none": then the nodes elect one. Default:
     /// the first node.
     #[serde(default)]
@@ -39,6 +45,10 @@ pub struct Settings {
 }
 
 impl Settings {
+    fn checks_quorum(&self) -> bool {
+        self.check_quorum.unwrap_or(self.reads == Reads::Lease)
+    }
+
     fn log(&self) -> Log<'_> {
         Log {
             leader: self.leader.as_deref(),
@@ -92,10 +102,16 @@ impl LockKind for Settings {
 
     fn risks(&self, _: Usage, all: &mut Risks) {
         self.reads.risks(reset!(reads = Reads::ReadIndex), all);
+        risk!(all, !self.checks_quorum() && self.reads != Reads::ReadIndex => check_quorum = Some(true);
+            remedy(RemedyKind::Majority, "true")
+            .cause(Sign::LateWork, "leaders without a quorum do not step down")
+            .warning(Rule::NoQuorum, "A leader that is cut off leads until the partition ends, beside its successor."));
     }
 
     fn server(&self, place: Place<'_>) -> ServerConfig {
-        self.log().member(place, AnyReplica::Raft(RaftLock::default()))
+        let mut member = self.log().member_config(place, AnyReplica::Raft(RaftLock::default()));
+        member.raft.check_quorum = self.checks_quorum();
+        ServerConfig::Member(Rc::new(member))
     }
 
     fn client(&self) -> ClientKind {

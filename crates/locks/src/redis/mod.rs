@@ -14,13 +14,13 @@ use kernel::{Map, Mono, Now, Span, StartReason};
 
 use crate::claim::{ClaimTable, next_token};
 use crate::kinds::{Describe, StateView};
-use crate::service::{AddHolder, Caller, Service, ServiceOutput};
+use crate::service::{AddHolder, Caller, HeldGrant, Service, ServiceOutput};
 use crate::{ClockKind, ClockReading, Key, Note, Token};
 
 const MILLI: Span = Span::from_millis(1);
 
 /// State of a Redis server.
-#[derive(Clone, Debug, kernel::TraceText)]
+#[derive(Clone, Debug)]
 pub struct Redis {
     keys: ClaimTable,
     /// Last value of each lock's counter, if grants are counted.
@@ -28,7 +28,6 @@ pub struct Redis {
     /// Initial value of a counter.
     counted: Token,
     /// Clock by which keys expire.
-    #[text(skip)]
     clock: ClockKind,
 }
 
@@ -94,6 +93,10 @@ impl Service for Redis {
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn grants(&self) -> Vec<HeldGrant> {
+        self.keys.grants()
     }
 
     fn holders(&self, add: &mut AddHolder<'_>) {

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use kernel::{Machine, Plan, ProcessId};
 
-use super::{Config, FIRST_SENTINEL_CONNECTION, RedisReplicated};
 use crate::claim::ClaimRule;
+use crate::copies::{self, Acknowledgement, Config, Copies};
 use crate::kinds::prelude::*;
 use crate::redis::{self, Persistence, Redis, RedisRelease, RedisToken};
 
@@ -37,9 +37,9 @@ pub struct Settings {
     #[serde(default)]
     pub initial_counter: u64,
     /// Replication lag: time between a change on the primary and its transmission to the replicas.
-    /// Default: "0s"; a busy primary or network adds to it.
+    /// Default: "100ms", an assumption: the real one depends on the load and the network.
     #[serde(default)]
-    pub lag: Dur,
+    pub lag: Option<Dur>,
     /// The setting down-after-milliseconds of Sentinel: time after a ping without an answer until the
     /// primary counts as down. A replica is promoted 0.3 to 1.3 s later. Default: "30s".
     #[serde(default = "seconds::<30>")]
@@ -73,6 +73,12 @@ pub struct Settings {
     pub disk_latency: Dur,
 }
 
+impl Settings {
+    fn lag(&self) -> Span {
+        self.lag.map_or(copies::ASSUMED_LAG, Span::from)
+    }
+}
+
 const KIND: Kind = Kind {
     name: "redis-replicated",
     about: "A primary that answers before its replicas have the data. A failover loses all changes that had not reached the promoted replica.",
@@ -86,7 +92,13 @@ const KIND: Kind = Kind {
     features: &[Feature::ChosenTtl, Feature::NoExpiry, Feature::Identity, Feature::OnlyWallClock],
     known_defaults: &[],
     remedies: &[RemedyKind::Counter, RemedyKind::Etcd, RemedyKind::Redlock],
-    phrases: Phrases { service: "Redis", leader: "primary", term: "epoch", ..Phrases::KEY },
+    phrases: Phrases {
+        service: "Redis",
+        leader: "primary",
+        term: "epoch",
+        promoter: "Sentinel",
+        ..Phrases::KEY
+    },
 };
 
 impl LockKind for Settings {
@@ -97,7 +109,7 @@ impl LockKind for Settings {
 
     fn mechanism(&self) -> Mechanism<'_> {
         let replicas = Replicas {
-            lag: self.lag.0,
+            lag: self.lag(),
             down_after: self.down_after.0,
             wait: self.wait,
             wait_timeout: self.wait_timeout.0,
@@ -112,6 +124,10 @@ impl LockKind for Settings {
 
     fn timer(&self, key: LockKey) -> Option<Span> {
         (key == LockKey::DOWN_AFTER).then_some(self.down_after.0)
+    }
+
+    fn assumed_lag(&self) -> Option<Span> {
+        self.lag.is_none().then_some(copies::ASSUMED_LAG)
     }
 
     fn check(&self, check: &mut Check<'_>) {
@@ -135,7 +151,7 @@ impl LockKind for Settings {
         let replicas = self.nodes.len() - 1;
         risk!(all, (self.wait as usize) < replicas => wait = 1;
             remedy(RemedyKind::WaitForReplicas, &replicas.to_string())
-            .warning(Rule::LockLostOnFailover, &lost_on_failover("A replica that is promoted", self.lag.0)));
+            .warning(Rule::LockLostOnFailover, &lost_on_failover("A replica that is promoted", self.lag())));
         let cause = (Sign::ForgottenInRestart, "Redis does not sync each change to its disk");
         self.persistence.risks(self.token, Some(cause), reset!(persistence = Persistence::Always), all);
         risk!(all, self.wait == 0 => wait = 1; cause(Sign::ForgottenByReplica, IS_ASYNCHRONOUS));
@@ -146,18 +162,20 @@ impl LockKind for Settings {
         let config = Config {
             me: place.me,
             servers: place.servers.clone(),
-            lag: self.lag.0,
+            lag: self.lag(),
             down_after: self.down_after.0,
             min_replicas: self.min_replicas as usize,
             max_lag: self.max_lag.0,
-            wait: self.wait as usize,
-            wait_for: self.wait_timeout.0,
+            acknowledgement: Acknowledgement::OfGrants {
+                replicas: self.wait as usize,
+                timeout: self.wait_timeout.0,
+            },
             demoted_after: self.demoted_after.0,
         };
         let keys =
             Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);
-        let service = RedisReplicated::new(Rc::new(config), keys);
-        single(AnyService::RedisReplicated(service), self.persistence.durability())
+        let service = Copies::new(Rc::new(config), AnyService::Redis(keys));
+        single(AnyService::Copies(service), self.persistence.durability())
     }
 
     fn client(&self) -> ClientKind {
@@ -173,7 +191,7 @@ impl LockKind for Settings {
     }
 
     fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {
-        plan.monitor(servers, FIRST_SENTINEL_CONNECTION, self.down_after.0);
+        copies::connect(servers, self.down_after.0, plan);
     }
 
     fn keys_beyond(&self, _sample: &str) -> Vec<(bool, &'static str)> {

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use kernel::{ProcessId, Span};
 use locks::claim::{self, Reply, Request};
+use locks::copies::{Acknowledgement, Config, Copies};
 use locks::redis::Redis;
-use locks::redis_replicated::{Config, RedisReplicated};
 use locks::service;
 use locks::{AnyService, ClientKind, Freed, Note, Policy, ServerConfig, Token};
 
@@ -45,12 +45,11 @@ impl Replicated {
                 down_after: s(5),
                 min_replicas: self.min_replicas,
                 max_lag: s(3),
-                wait: self.wait,
-                wait_for: s(1),
+                acknowledgement: Acknowledgement::OfGrants { replicas: self.wait, timeout: s(1) },
                 demoted_after: self.demoted_after,
             };
-            let service = RedisReplicated::new(Rc::new(config), Redis::new(true, Token(14)));
-            let service = AnyService::RedisReplicated(service);
+            let service = Copies::new(Rc::new(config), AnyService::Redis(Redis::new(true, Token(14))));
+            let service = AnyService::Copies(service);
             ServerConfig::Single(Rc::new(service::ServerConfig { service, durability: self.durability }))
         })
     }
@@ -86,9 +85,15 @@ fn look() -> Request {
     Request::Query { lock: "job".into(), at: Default::default() }
 }
 
-fn redis(run: &Run, server: ProcessId) -> &RedisReplicated {
+fn redis(run: &Run, server: ProcessId) -> &Copies {
     match run.service(server) {
-        AnyService::RedisReplicated(redis) => redis,
+        AnyService::Copies(redis) => redis,
+        other => panic!("{other:?}"),
+    }
+}
+fn keys(run: &Run, server: ProcessId) -> &claim::ClaimTable {
+    match redis(run, server).data() {
+        AnyService::Redis(redis) => redis.keys(),
         other => panic!("{other:?}"),
     }
 }
@@ -118,7 +123,7 @@ fn a_replica_is_as_far_behind_as_the_lag_and_takes_nothing_itself() {
     assert_eq!((redis(&run, N2).offset(), redis(&run, N3).offset()), (0, 0));
     run.until(1_603);
     assert_eq!((redis(&run, N2).offset(), redis(&run, N3).offset()), (1, 1));
-    assert_eq!(redis(&run, N2).redis().keys().iter().count(), 1);
+    assert_eq!(keys(&run, N2).iter().count(), 1);
     assert_eq!(token(&run, asker, 1), 15);
     assert_eq!((answer(&run, asker, 2), answer(&run, asker, 3)), (A_REPLICA, A_REPLICA));
 }
@@ -143,13 +148,9 @@ fn keys_go_a_millisecond_behind_their_deadline_on_the_primary_and_its_replicas_h
     let mut run = harness.begin();
     run.until(1_900);
     assert_eq!(run.freed(), [(1_802, Freed::Expired)]);
-    assert_eq!(
-        redis(&run, N2).redis().keys().iter().count(),
-        1,
-        "a replica keeps the key until the primary deletes it"
-    );
+    assert_eq!(keys(&run, N2).iter().count(), 1, "a replica keeps the key until the primary deletes it");
     run.until(1_904);
-    assert_eq!(redis(&run, N2).redis().keys().iter().count(), 0);
+    assert_eq!(keys(&run, N2).iter().count(), 0);
 }
 
 #[test]
@@ -176,7 +177,7 @@ fn wait_takes_nothing_back() {
     assert_eq!(answer(&run, asker, 1), Some(Reply::NotEnoughReplicas));
     assert_eq!(run.asker(asker).answered_at(1), Some(mono(2_502)));
     assert_eq!(answer(&run, asker, 2), Some(Reply::IsHeld(true)));
-    assert_eq!(redis(&run, N2).redis().keys().iter().count(), 1);
+    assert_eq!(keys(&run, N2).iter().count(), 1);
 }
 
 #[test]
@@ -266,8 +267,7 @@ fn an_old_primary_serves_until_it_hears_of_the_new_one_and_then_forgets() {
     assert_eq!([N1, N2, N3].map(|server| redis(&run, server).is_primary()), [false, true, false]);
     assert_eq!(answer(&run, asker, 6), A_REPLICA);
     assert_eq!(answer(&run, asker, 7), Some(Reply::Renewed(true)));
-    let keys =
-        |server| redis(&run, server).redis().keys().iter().map(|(_, claim)| claim.nonce).collect::<Vec<_>>();
+    let keys = |server| keys(&run, server).iter().map(|(_, claim)| claim.nonce).collect::<Vec<_>>();
     assert_eq!((keys(N1), keys(N2), keys(N3)), (vec![2], vec![2], vec![2]));
     assert_eq!(run.count(N1, |note| matches!(note, Note::Restarted { leases } if leases.len() == 1)), 1);
 }
@@ -309,11 +309,11 @@ fn a_primary_that_restarts_empty_wipes_its_replicas() {
     harness.fault(3_000, Some(4_000), crash(N1));
     let mut run = harness.begin();
     run.until(3_500);
-    assert_eq!(redis(&run, N2).redis().keys().iter().count(), 1);
+    assert_eq!(keys(&run, N2).iter().count(), 1);
     run.until(5_500);
-    assert_eq!(redis(&run, N1).redis().keys().iter().count(), 0);
-    assert_eq!(redis(&run, N2).redis().keys().iter().count(), 0);
-    assert_eq!(redis(&run, N3).redis().keys().iter().count(), 0);
+    assert_eq!(keys(&run, N1).iter().count(), 0);
+    assert_eq!(keys(&run, N2).iter().count(), 0);
+    assert_eq!(keys(&run, N3).iter().count(), 0);
     run.until(7_000);
     assert_eq!((token(&run, asker, 1), token(&run, asker, 2)), (15, 15), "the token counter is lost too");
 }

@@ -1,5 +1,6 @@
 //! The banner of a run: a headline, one sentence of cause, and a colour.
 
+use document::text::rounded_length;
 use judge::assessment::Colour;
 
 use super::focus::{FaultRole, Focus};
@@ -16,7 +17,7 @@ pub struct Banner {
     /// Sentences for a place with more room: the run's further trouble, and then what the latest move did.
     pub details: Vec<String>,
     /// A short sentence about what a result without damage rests on, if a real system can lack that.
-    pub condition: Option<&'static str>,
+    pub condition: Option<String>,
 }
 
 /// The user's latest move, which the last detail of a [`Banner`] is about.
@@ -57,17 +58,23 @@ impl Run {
             headline,
             cause,
             details: self.focus.availability.iter().cloned().chain(answer).collect(),
-            condition: self.survives_failover_without_lag().then_some("This assumes that no replica lags."),
+            condition: self.assumption_about_lag(),
         }
     }
 
-    fn survives_failover_without_lag(&self) -> bool {
+    /// Names a lag on which the result rests: one that the document does not state, or none at all.
+    fn assumption_about_lag(&self) -> Option<String> {
+        let lock = &self.scenario.lock;
         let has_new_leader =
             self.facts.leader_terms.windows(2).any(|terms| terms[0].process != terms[1].process);
-        has_new_leader
-            && self.scenario.lock.has_replicas_without_lag()
-            && !self.assessment.violates_safety(&self.verdict)
-            && !self.is_recorded()
+        if self.is_recorded() || !(has_new_leader || lock.has_regions()) {
+            return None;
+        }
+        if let Some(lag) = lock.assumed_lag() {
+            return Some(format!("This assumes a replication lag of {}.", rounded_length(lag)));
+        }
+        (lock.has_replicas_without_lag() && !self.assessment.violates_safety(&self.verdict))
+            .then(|| "This assumes that no replica lags.".to_owned())
     }
 
     /// Says what the fault with this id did; `None` until [`Run::explain`] has tested it.

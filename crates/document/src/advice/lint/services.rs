@@ -28,11 +28,6 @@ impl Linter<'_> {
         if lock.has(Feature::OnlyWallClock) && lock.expiry().is_by_wall_clock() {
             self.service_clock();
         }
-        if let Some(text) = lock.kind().phrases.old_default_ttl
-            && self.document.at(&Path::lock(LockKey::TTL)).is_none()
-        {
-            self.find(Rule::OlderVersion, &Path::lock(LockKey::TTL), text.to_owned(), &[]);
-        }
         if let Some(connection) = lock.connection() {
             self.connection(connection);
         }

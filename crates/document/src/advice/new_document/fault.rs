@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use kernel::Span;
 
 use super::Incident;
+use crate::model::Lock;
 use format::values::duration::Dur;
 
 /// The fault that stands for an incident.
@@ -14,15 +15,22 @@ pub(super) struct IncidentFault {
     /// Duration of the fault or size of the jump, as in a document.
     pub(super) length: String,
     pub(super) clock_of: &'static str,
-    pub(super) has_failover: bool,
+    /// The server that crashes in place of a failover, if the lock has none.
+    pub(super) crashing: Option<String>,
     /// True if the holder is part of the server n1, so that only links between servers can fail.
     pub(super) is_in_server: bool,
 }
 
 impl IncidentFault {
+    /// Returns the first server of a lock that has no failover.
+    pub(super) fn crashing(lock: &Lock) -> Option<String> {
+        (!lock.has_failover()).then(|| lock.nodes().first().map_or("n1", String::as_str).to_owned())
+    }
+
     pub(super) fn write(self, out: &mut String) {
-        let Self { incident, begins, length, clock_of, has_failover, is_in_server } = self;
+        let Self { incident, begins, length, clock_of, crashing, is_in_server } = self;
         let jumping = format!("on   = \"{clock_of}\"");
+        let crashing = crashing.map(|server| format!("on   = \"{server}\""));
         let (kind, target) = match incident {
             Incident::Nothing | Incident::LongJob => return,
             Incident::Pause if is_in_server => ("suspend", "on   = \"A\""),
@@ -32,8 +40,7 @@ impl IncidentFault {
             Incident::Partition => ("partition", "from = \"A\"\nto   = \"lock\""),
             Incident::Outage => ("partition", "from = \"workers\"\nto   = \"lock\""),
             Incident::ClockJump => ("clock-jump", jumping.as_str()),
-            Incident::Failover if has_failover => ("failover", ""),
-            Incident::Failover => ("crash", "on   = \"n1\""),
+            Incident::Failover => crashing.as_deref().map_or(("failover", ""), |target| ("crash", target)),
             Incident::Deploy => ("terminate", "on   = \"A\""),
         };
         let at = match incident {

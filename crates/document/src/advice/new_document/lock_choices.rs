@@ -29,7 +29,7 @@ const WITHOUT_LIBRARY: [(&str, &str); 8] = [
     (QUEUE, "Another queue: a message"),
 ];
 
-/// A lock without a library that differs from the usual one of its kind by one key.
+/// A lock without a library that differs from the usual one of its kind by a key or two.
 struct Variant {
     kind: &'static str,
     name: &'static str,
@@ -37,7 +37,9 @@ struct Variant {
     key: &'static str,
 }
 
-const VARIANTS: [Variant; 2] = [
+const STANDBY: &str = "nodes = [\"n1\", \"n2\"]";
+
+const VARIANTS: [Variant; 5] = [
     Variant {
         kind: "postgres-advisory",
         name: "pooled",
@@ -49,6 +51,24 @@ const VARIANTS: [Variant; 2] = [
         name: "client-clocks",
         title: "PostgreSQL: a row that expires by the workers' clocks",
         key: "timestamps = \"client\"",
+    },
+    Variant {
+        kind: "postgres-row",
+        name: "standby",
+        title: "PostgreSQL: a row with an expiry time, and a standby",
+        key: STANDBY,
+    },
+    Variant {
+        kind: "postgres-advisory",
+        name: "standby",
+        title: "PostgreSQL: advisory lock, and a standby",
+        key: STANDBY,
+    },
+    Variant {
+        kind: "dynamodb-item",
+        name: "global",
+        title: "DynamoDB: an item in a global table, whose workers can switch regions",
+        key: "nodes = [\"east\", \"west\"]\nswitch_region = true",
     },
 ];
 

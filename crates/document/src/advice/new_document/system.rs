@@ -217,7 +217,7 @@ impl System {
             begins: times.incident_start,
             length: Dur(times.incident_length).to_string(),
             clock_of: self.deciding_clock(&settings.lock),
-            has_failover: settings.lock.has_failover(),
+            crashing: IncidentFault::crashing(&settings.lock),
             is_in_server: self.lock.is_leadership(),
         };
         fault.write(&mut rest);
@@ -237,7 +237,7 @@ impl System {
         {
             document.set(&Path::fault("incident", FaultKey::FOR), &Dur(downtime).to_string())?;
         }
-        if settings.lock.replicas().is_some() {
+        if settings.lock.timer(LockKey::DOWN_AFTER).is_some() {
             document.set(&Path::lock(LockKey::DOWN_AFTER), &Dur(times.failover).to_string())?;
         }
         let needs_renewals = self.workload == Workload::Leader
@@ -301,9 +301,6 @@ impl System {
         let _ = writeln!(out, "\n[lock]\n{keys}");
         if let Some(server) = self.lock.own_server() {
             let _ = writeln!(out, "# This kind of lock stands for the real server ({server}).");
-        }
-        if kind == "redis-replicated" {
-            out.push_str("lag = \"100ms\"\n");
         }
         if self.lock.is_leadership() {
             let servers: Vec<String> = (1..=self.worker_count()).map(|nth| format!("\"n{nth}\"")).collect();

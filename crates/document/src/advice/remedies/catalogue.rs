@@ -1,7 +1,7 @@
 //! Assigns its edits to each kind of remedy.
 
 use super::RemedyKind::{self, *};
-use super::{Edits, durations, operations, programs, settings, stores};
+use super::{Edits, durations, operations, programs, regions, settings, stores};
 
 pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
     let edit = match kind {
@@ -17,9 +17,10 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         WaitForHolder => operations::wait_for_holder,
         AcquireFirst | ReleaseLast | SkipShutdownWrites | ClaimFirst | ClaimAtStart | ReadProgress
         | CheckBeforeWrite | HoldLonger | ReleaseAfterWork => programs::edit,
-        WaitForReplicas => settings::all_replicas,
+        WaitForReplicas | SynchronousCommit => settings::all_replicas,
         SynchronizedClocks => settings::hosts,
-        OneRegion => settings::one_region,
+        OneRegion => regions::one_region,
+        StrongConsistency => regions::strong_consistency,
         WaitForReplica | Checkpoints | Counter | ConnectionLock | Etcd => settings::lock,
         Redlock => settings::redlock,
         AtomicClaim | KeepParent | AtomicRelease | Majority | RecheckKey | RestoreBump | LastingToken
@@ -29,7 +30,9 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
         | ReconnectLonger | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence
         | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | KeepLatestExpiry
-        | StableIdentity | NoHealthCheck | MinReplicas => settings::risks,
+        | StableIdentity | NoHealthCheck | CpSubsystem | KeepLog | SyncEachChange | MinReplicas => {
+            settings::risks
+        }
         TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
         OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
         | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease | GiveUpLater => settings::worker,

@@ -24,6 +24,7 @@ mod edits;
 mod operations;
 mod product;
 mod programs;
+mod regions;
 mod settings;
 mod stores;
 

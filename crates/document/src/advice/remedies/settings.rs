@@ -8,7 +8,7 @@ use super::edits::{Edits, rounded_down, text};
 use crate::model::{
     Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreCheck, TimeoutAction, Wait, Worker,
 };
-use format::base::{FaultKey, HostKey, LockKey, NetworkKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
+use format::base::{FaultKey, HostKey, LockKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use format::syntax::value::Value;
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
@@ -67,6 +67,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (key, value, applies): (_, &str, _) = match kind {
         Kind::WaitForReplica
             if let Some(replicas) = lock.replicas()
+                && lock.has_key(LockKey::WAIT_TIMEOUT)
                 && replicas.wait != 1 =>
         {
             outlast_lag(edits, replicas);
@@ -106,11 +107,11 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     applies.then(|| edits.lock(key, value))
 }
 
-/// Lets `WAIT` last until a replica that lags has answered, and the request around it until `WAIT` has ended.
+/// Lets a grant wait until a replica that lags has answered, and the request around it until that wait has ended.
 fn outlast_lag(edits: &mut Edits<'_>, replicas: Replicas) {
     const ROOM: Span = Span::from_millis(500);
     let wait_timeout = replicas.wait_timeout.max(replicas.lag + ROOM);
-    if wait_timeout > replicas.wait_timeout {
+    if wait_timeout > replicas.wait_timeout && edits.scenario.lock.has_key(LockKey::WAIT_TIMEOUT) {
         edits.lock(LockKey::WAIT_TIMEOUT, &text(wait_timeout));
     }
     edits.workers(WorkerKey::RENEW_TIMEOUT, &text(wait_timeout + ROOM), &|client| {
@@ -273,21 +274,5 @@ pub(super) fn hosts(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
             edits.set(&Path::host(&host.name, HostKey::DRIFT_PPM), "0");
         }
     }
-    Some(())
-}
-
-/// Leads the workers to the first region. A worker uses the nearest one, so the others get the longest links.
-pub(super) fn one_region(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
-    let lock = &edits.scenario.lock;
-    let others = lock.has_regions().then(|| &lock.nodes()[1..])?;
-    let others = Value::Array(others.iter().cloned().map(Value::String).collect());
-    let network = &edits.scenario.network;
-    let delays = network.link.iter().filter_map(|link| link.delay).chain(network.delay);
-    let longest = delays.map(|delay| delay.0).max().unwrap_or_default() + Span::from_secs(1);
-    let link = format!("from = 'workers'\nto = {others}\ndelay = '{}'", text(longest)).parse().ok()?;
-    let path = Path::network(NetworkKey::LINK);
-    let mut links = edits.document.at(&path).and_then(Value::as_array).unwrap_or_default().to_vec();
-    links.push(Value::Table(link));
-    edits.set(&path, &Value::Array(links).to_string());
     Some(())
 }

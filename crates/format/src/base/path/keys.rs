@@ -51,14 +51,14 @@ keys! {
     LockKey of Lock {
         BACKGROUND_WRITES "background_writes", CHECK_EVERY "check_every", CHECKPOINT "checkpoint",
         CHECKPOINT_EVERY "checkpoint.every", CHECKPOINT_UNIT "checkpoint.unit", CLOCK "clock",
-        CLOCK_MARGIN "clock_margin", DELETED_AFTER "deleted_after", DOWN_AFTER "down_after", DRIFT "drift",
+        CLOCK_MARGIN "clock_margin", CONSISTENCY "consistency", DELETED_AFTER "deleted_after", DOWN_AFTER "down_after", DRIFT "drift",
         ELECTION_TIMEOUT "election_timeout", FIRST_CHECK "first_check", GRACE "grace",
         HEALTH_CHECK "health_check", IDLE_TIMEOUT "idle_timeout", KEEPALIVES_IDLE "keepalives_idle",
         KEEPALIVES_INTERVAL "keepalives_interval", KIND "kind", LAG "lag", LEADER "leader",
         LOCK_DELAY "lock_delay", NODES "nodes", PERSISTENCE "persistence", POOLER "pooler",
         PROMOTE_EXTEND "promote_extend", READS "reads", RENEW_DEADLINE "renew_deadline",
         REPLY_BEFORE_EXPIRY "reply_before_expiry", RESTORE_BUMP "restore_bump", RETRY "retry",
-        SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", TAKEOVER "takeover",
+        SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", SWITCH_REGION "switch_region", TAKEOVER "takeover",
         TICK "tick", TIMESTAMPS "timestamps", TOKEN "token", TTL "ttl", WAIT "wait",
         WAIT_TIMEOUT "wait_timeout",
     }

@@ -7,6 +7,7 @@ use locks::{ClientConfig, Policy};
 
 use super::{Group, Topology, usual_delay};
 use actors::{Actor, BackgroundWriter};
+use document::LockKey;
 use document::model::{Lock, Network};
 
 /// Settings that all servers and clients share.
@@ -23,16 +24,21 @@ impl<'a> Service<'a> {
         Self { lock, members: of(Group::LockService).collect(), beside: of(Group::Workers).collect() }
     }
 
-    /// Returns the service as a client sees it. Of a global table, that is the region with the shortest link.
+    /// Returns the service as a client sees it. Of a global table, that is the region on its host or with the shortest link,
+    /// and then the others if it can switch.
     pub(super) fn seen_from(self, client: ProcessId, network: &Network, topology: &Topology) -> Self {
-        if !self.lock.has_regions() {
+        if !self.lock.has_key(LockKey::SWITCH_REGION) {
             return self;
         }
-        let delay = |region: &ProcessId| {
-            usual_delay(network, topology, topology.host_of(client), topology.host_of(*region))
-        };
-        let nearest = self.members.iter().copied().min_by_key(delay);
-        Self { members: nearest.into_iter().collect(), ..self }
+        let (here, mut regions) = (topology.host_of(client), self.members.to_vec());
+        kernel::order::by_key(&mut regions, |region| {
+            let there = topology.host_of(*region);
+            (here != there).then(|| usual_delay(network, topology, here, there))
+        });
+        if !self.lock.is_on(LockKey::SWITCH_REGION) {
+            regions.truncate(1);
+        }
+        Self { members: regions.into(), ..self }
     }
 
     pub(super) fn members(&self) -> Rc<[ProcessId]> {

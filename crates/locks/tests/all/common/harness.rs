@@ -109,6 +109,7 @@ impl Setup {
     pub(crate) fn log(&self, service: &AnyReplica, kind: ClientKind) -> Harness {
         self.servers(3, kind, |me| {
             ServerConfig::Member(Rc::new(MemberConfig {
+                keeps_log: true,
                 raft: self.raft(me),
                 service: service.clone(),
                 leader: self.leader.map(|leader| (leader, 1)),

@@ -41,7 +41,9 @@ impl Machine for Bare {
                 let snapshot = Snapshot { last: LogId { term: 1, index: 1 }, state: () };
                 Raft::established(config, ProcessId(0), snapshot, rng)
             }
-            StartReason::Restart | StartReason::Restored => Raft::start(config, disk, rng),
+            StartReason::Restart | StartReason::PowerOn | StartReason::Restored => {
+                Raft::start(config, disk, rng)
+            }
         };
         Self { config: self.config.clone(), raft: Some(raft) }
     }

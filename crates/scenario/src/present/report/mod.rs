@@ -41,13 +41,15 @@ fn read_index(run: &Run) -> Option<String> {
     (asks_nobody && run.assessor().read_of_deposed_leader().is_some()).then(|| text.to_owned())
 }
 
-/// Names the difference from Redis Sentinel if a grant that had reached a replica was lost in a promotion.
+/// Names the difference from a real failover if a grant that had reached a replica was lost in a promotion.
 fn choice_of_replica(run: &Run) -> Option<String> {
     let replicas = run.scenario.lock.replicas()?;
     let has_choice = run.scenario.lock.nodes().len() > 2 && run.facts.leader_terms.len() > 1;
-    let text =
-        "The model promotes the first replica in the list. Sentinel prefers the one with the most data.";
-    (has_choice && replicas.wait > 0 && run.verdict.lost_acks > 0).then(|| text.to_owned())
+    let promoter = run.scenario.lock.kind().phrases.promoter;
+    let text = format!(
+        "The model promotes the first replica in the list, but {promoter} prefers the one with the most data."
+    );
+    (has_choice && replicas.wait > 0 && run.verdict.lost_acks > 0).then_some(text)
 }
 
 /// Formats an instant for a table column, always with three decimals: "19.050".

@@ -5,7 +5,7 @@ use document::text::possessive;
 use explain::words::events::Tone;
 use kernel::{InputKind, Record, RecordKind, TraceText as _};
 use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Logged, Peer, RequestPurpose, etcd, redis_replicated, regions};
+use locks::{Logged, Peer, RequestPurpose, copies, etcd, regions};
 use raft::Message;
 
 use super::logs::{entry_text, entry_title};
@@ -38,23 +38,21 @@ impl Phrase {
 /// Returns true if a record sends a heartbeat, or the answer to one.
 pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
     let RecordKind::Sent { msg, to, .. } = &record.what else { return false };
-    match (msg, redis_message(record)) {
-        // A Redis primary sends its state at intervals, also if nothing has changed.
-        (_, Some(redis_replicated::Peer::State(state))) => {
+    match (msg, copies_message(record)) {
+        // A primary sends its state at intervals, also if nothing has changed.
+        (_, Some(copies::Peer::State(state))) => {
             let earlier =
                 std::iter::successors(run.trace.get(record.previous), |last| run.trace.get(last.previous));
             let mut states =
-                earlier.take(256).filter_map(|earlier| match (&earlier.what, redis_message(earlier)) {
-                    (RecordKind::Sent { to: same, .. }, Some(redis_replicated::Peer::State(state)))
-                        if same == to =>
-                    {
+                earlier.take(256).filter_map(|earlier| match (&earlier.what, copies_message(earlier)) {
+                    (RecordKind::Sent { to: same, .. }, Some(copies::Peer::State(state))) if same == to => {
                         Some(state)
                     }
                     _ => None,
                 });
             states.next().is_some_and(|last| last.repeats(state))
         }
-        (_, Some(redis_replicated::Peer::Ack { .. })) => match run.trace.get(record.cause) {
+        (_, Some(copies::Peer::Ack { .. })) => match run.trace.get(record.cause) {
             Some(Record { what: RecordKind::Input(InputKind::Message), cause, .. }) => {
                 run.trace.get(*cause).is_some_and(|state| is_heartbeat(run, state))
             }
@@ -69,9 +67,9 @@ pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
     }
 }
 
-fn redis_message(record: &Record<SimTypes>) -> Option<&redis_replicated::Peer> {
+fn copies_message(record: &Record<SimTypes>) -> Option<&copies::Peer> {
     let RecordKind::Sent { msg: Msg::Lock(locks::Msg::Peer(peer)), .. } = &record.what else { return None };
-    let Peer::Redis(peer) = &**peer else { return None };
+    let Peer::Copies(peer) = &**peer else { return None };
     Some(peer)
 }
 
@@ -162,16 +160,16 @@ fn of_lock(run: &Run, record: &Record<SimTypes>, msg: &locks::Msg) -> Phrase {
 
 fn of_peer(from: &str, peer: &Peer) -> Phrase {
     match peer {
-        Peer::Redis(redis_replicated::Peer::Vote { .. }) => {
+        Peer::Copies(copies::Peer::Vote { .. }) => {
             Phrase::new("primary silent", format!("{from} tells"), " that the primary is silent")
         }
-        Peer::Redis(redis_replicated::Peer::State(_)) | Peer::Region(regions::Peer::Copy(_)) => {
+        Peer::Copies(copies::Peer::State(_)) | Peer::Region(regions::Peer::Copy(_)) => {
             Phrase::new("replicate", format!("{from} replicates its data to"), "")
         }
-        Peer::Redis(redis_replicated::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
+        Peer::Copies(copies::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
             Phrase::new("ack", format!("{from} tells"), " how much of the data it has")
         }
-        Peer::Redis(redis_replicated::Peer::Promote) => sends(from, "promote", ""),
+        Peer::Copies(copies::Peer::Promote) => sends(from, "promote", ""),
     }
 }
 

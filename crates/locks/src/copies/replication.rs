@@ -5,11 +5,10 @@ use std::rc::Rc;
 
 use kernel::{Mono, ProcessId, Span};
 
-use super::RedisReplicated;
+use super::Copies;
 use super::votes::Votes;
-use crate::claim::ClaimTable;
-use crate::redis::Redis;
-use crate::service::ServiceOutput;
+use crate::kinds::AnyService;
+use crate::service::{HeldGrant, ServiceOutput};
 use crate::{Note, kinds};
 
 /// Interval of the heartbeats between servers.
@@ -45,13 +44,14 @@ pub struct State {
     started_at: Mono,
     /// Number of changes that the state contains.
     offset: u64,
-    redis: Redis,
+    #[text(skip)]
+    data: Rc<AnyService>,
 }
 
 impl State {
     /// Returns the locks that are held in this state.
-    pub fn claims(&self) -> &ClaimTable {
-        self.redis.keys()
+    pub fn grants(&self) -> Vec<HeldGrant> {
+        self.data.get().grants()
     }
 
     /// Returns true if both states are of the same primary and contain the same changes.
@@ -61,15 +61,17 @@ impl State {
 }
 
 /// Known state of another server.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct PeerStatus {
     /// Time of the last message from the server.
     pub(super) last_heard: Option<Mono>,
     /// Number of this server's changes that the other has acknowledged.
     pub(super) offset: u64,
+    /// False from the promotion of this server until the other acknowledges its state.
+    pub(super) has_followed: bool,
 }
 
-impl RedisReplicated {
+impl Copies {
     pub(super) fn other_servers(&self) -> impl Iterator<Item = ProcessId> {
         let me = self.config.me;
         self.config.servers.iter().copied().filter(move |server| *server != me)
@@ -77,14 +79,13 @@ impl RedisReplicated {
 
     pub(super) fn send_to_peers(&self, peer: &Peer, out: &mut ServiceOutput) {
         for server in self.other_servers() {
-            out.to_peers.push((server, kinds::Peer::Redis(peer.clone())));
+            out.to_peers.push((server, kinds::Peer::Copies(peer.clone())));
         }
     }
 
     pub(super) fn state(&self) -> Rc<State> {
-        let (epoch, started_at, offset, redis) =
-            (self.epoch, self.started_at, self.offset, self.redis.clone());
-        Rc::new(State { epoch, started_at, offset, redis })
+        let Self { epoch, started_at, offset, .. } = *self;
+        Rc::new(State { epoch, started_at, offset, data: Rc::clone(&self.logged) })
     }
 
     pub(super) fn send_vote(&self, out: &mut ServiceOutput) {
@@ -94,14 +95,15 @@ impl RedisReplicated {
     /// Sends the complete state to all other servers, without the changes that the lag still holds back.
     pub(super) fn send_state(&mut self, now: Mono, out: &mut ServiceOutput) {
         self.next_ping = now + PING_EVERY;
-        let state = self.backlog.state_to_send(now).unwrap_or_else(|| self.state());
-        self.backlog.sent(Rc::clone(&state));
+        let due = self.backlog.take_due(now).next_back();
+        let lagging = due.or(self.sent.take()).filter(|_| self.backlog.next_due().is_some());
+        let state = lagging.unwrap_or_else(|| self.state());
+        self.sent = Some(Rc::clone(&state));
         self.send_to_peers(&Peer::State(state), out);
     }
 
-    /// Returns the number of replicas seen within `max_lag`. Redis counts in whole seconds.
-    pub(super) fn good_replicas(&self, now: Mono) -> usize {
-        let me = self.index(self.config.me);
+    /// Returns true if fewer than `min_replicas` were seen within `max_lag`. Redis counts in whole seconds.
+    pub(super) fn lacks_replicas(&self, now: Mono) -> bool {
         let second = Span::from_secs(1);
         let lately = |other: &PeerStatus| {
             other.last_heard.is_some_and(|last_heard| {
@@ -109,7 +111,7 @@ impl RedisReplicated {
                 second.times(lag) <= self.config.max_lag
             })
         };
-        self.peers.iter().enumerate().filter(|(index, other)| Some(*index) != me && lately(other)).count()
+        self.replicas().filter(|other| lately(other)).count() < self.config.min_replicas
     }
 
     /// Returns the sort key of the current state. A later failover wins, then a later restart,
@@ -130,7 +132,7 @@ impl RedisReplicated {
         self.peers[index].last_heard = Some(now);
         self.votes = Votes::default();
         self.awaits_answer = false;
-        let State { epoch, started_at, offset, ref redis } = *state;
+        let State { epoch, started_at, offset, ref data } = *state;
         let version = (epoch, Reverse(index), started_at, offset);
         if version < self.version() {
             return; // The message was delayed; a newer state is already here.
@@ -138,11 +140,12 @@ impl RedisReplicated {
         out.must_persist |= version != self.version();
         let was_primary = self.demote(epoch, out);
         self.primary = index;
-        (self.started_at, self.offset, self.redis) = (started_at, offset, Redis::clone(redis));
+        (self.started_at, self.offset) = (started_at, offset);
+        (self.data, self.logged) = (Rc::clone(data), Rc::clone(data));
         if was_primary {
             // Grants made by the old primary since the failover are lost.
-            out.note(Note::Restarted { leases: self.redis.keys().leases() });
+            out.note(Note::Restarted { leases: state.grants().iter().map(|grant| grant.lease).collect() });
         }
-        out.to_peers.push((from, kinds::Peer::Redis(Peer::Ack { epoch, offset })));
+        out.to_peers.push((from, kinds::Peer::Copies(Peer::Ack { epoch, offset })));
     }
 }

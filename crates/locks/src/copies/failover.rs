@@ -1,16 +1,16 @@
 //! Failover: promotes a replica and demotes an outdated primary.
 
-use kernel::{Keepalive, Mono, Now, ProcessId, Span};
+use kernel::{Keepalive, Machine, Mono, Now, Plan, ProcessId, Span, StartReason};
 
-use super::RedisReplicated;
+use super::Copies;
 use super::backlog::Backlog;
 use super::replication::{PING_EPOCH, PING_EVERY, Peer, PeerStatus};
 use super::votes::{Source, VOTE};
+use crate::kinds;
 use crate::service::ServiceOutput;
-use crate::{Note, kinds};
 
 /// Number of the connection that asks a Sentinel about the first server, for [`kernel::Plan::monitor`].
-pub(crate) const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
+const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
 
 /// A Sentinel answers when the votes of the replicas are due.
 const QUESTION: Keepalive = Keepalive { idle: VOTE, interval: PING_EVERY, count: 1 };
@@ -18,7 +18,12 @@ const QUESTION: Keepalive = Keepalive { idle: VOTE, interval: PING_EVERY, count:
 /// Time by which a heartbeat is late when a replica pings the primary.
 const LATE: Span = Span::from_millis(10);
 
-impl RedisReplicated {
+/// Gives the host of each server a Sentinel.
+pub(crate) fn connect<M: Machine>(servers: &[ProcessId], down_after: Span, plan: &mut Plan<M>) {
+    plan.monitor(servers, FIRST_SENTINEL_CONNECTION, down_after);
+}
+
+impl Copies {
     /// Returns false for two servers, of which a replica could never have a majority.
     fn needs_votes(&self) -> bool {
         self.config.servers.len() > 2
@@ -65,7 +70,7 @@ impl RedisReplicated {
         if self.ping_of_primary_due().is_some_and(is_due) {
             self.awaits_answer = true;
             let ping = Peer::Ack { epoch: PING_EPOCH, offset: 0 };
-            out.to_peers.push((self.config.servers[self.primary], kinds::Peer::Redis(ping)));
+            out.to_peers.push((self.config.servers[self.primary], kinds::Peer::Copies(ping)));
         }
         let pings = is_due(self.next_ping);
         if pings {
@@ -116,10 +121,9 @@ impl RedisReplicated {
         self.is_primary = true;
         self.primary = self.index(self.config.me).unwrap_or_default();
         self.started_at = now.mono;
-        self.peers.fill(PeerStatus { last_heard: None, offset: 0 });
+        self.peers.fill(PeerStatus::default());
         self.note_promotion(out);
-        self.redis.expire(now, out); // Replicas do not expire keys on their own.
-        out.note(Note::Restarted { leases: self.redis.keys().leases() });
+        self.recover(StartReason::Restart, now, out); // Replicas do not expire keys on their own.
         self.send_state(now.mono, out);
         out.must_persist = true;
     }
@@ -144,7 +148,7 @@ impl RedisReplicated {
         let was_primary = self.is_primary;
         if was_primary {
             self.is_primary = false;
-            self.backlog = Backlog::default();
+            (self.sent, self.backlog) = (None, Backlog::default());
             self.deferred.clear();
             self.newer_primary_seen = None;
             let why = raft::StepDown::HigherTerm { term: epoch };

@@ -1,4 +1,4 @@
-//! Follows the grants of a Redis primary to its replicas.
+//! Follows the grants of a primary to its replicas.
 
 use actors::types::SimTypes;
 use kernel::{RecordId, Trace};
@@ -47,8 +47,8 @@ fn grants_in(trace: &Trace<SimTypes>, facts: &Facts, granted: usize, confirmatio
     let sent = message_behind(trace, confirmation).and_then(|sent| trace.get(sent));
     let Some(PeerMessage::State(state)) = sent.and_then(PeerMessage::of) else { return Vec::new() };
     let earlier = &facts.leases[..granted];
-    let leases = state.claims().iter().filter_map(|(lock, claim)| {
-        earlier.iter().rposition(|lease| lease.grant == claim.nonce && *lease.lock == **lock)
+    let leases = state.grants().into_iter().filter_map(|held| {
+        earlier.iter().rposition(|lease| lease.grant == held.grant.0 && *lease.lock == *held.lock)
     });
     leases.collect()
 }
