@@ -108,7 +108,7 @@ fn failures(mut case: Case) -> Vec<String> {
 
 #[test]
 fn documents_links_and_pictures_have_their_released_or_corrected_results() {
-    let (mut verdicts, mut failed) = (Vec::new(), Vec::new());
+    let (mut verdicts, mut failed, mut outdated) = (Vec::new(), Vec::new(), Vec::new());
     for release in releases() {
         let names = read(&release, "numbers.txt");
         let names = names.lines().collect();
@@ -142,13 +142,15 @@ fn documents_links_and_pictures_have_their_released_or_corrected_results() {
         let added = found.difference(&listed).map(|line| format!("+ {line}"));
         let differences: Vec<_> =
             added.chain(listed.difference(&found).map(|line| format!("- {line}"))).collect();
-        assert!(
-            differences.is_empty(),
-            "results differ from corrected.txt in {}:\n{}",
-            release.display(),
-            differences.join("\n")
-        );
+        if !differences.is_empty() {
+            outdated.push(format!(
+                "results differ from corrected.txt in {}:\n{}",
+                release.display(),
+                differences.join("\n")
+            ));
+        }
     }
+    assert!(outdated.is_empty(), "{}", outdated.join("\n"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! PostgreSQL: a row with an expiry time, advisory locks, and PgBouncer.
 
 mod same_database;
+mod standby;
 
 use std::fs;
 use std::path::Path;
@@ -21,7 +22,11 @@ const MEASURES: &[Measure] = &[
     Measure::One("clock-8s", |system| clock_jumps(system, 8)),
     Measure::One("clock-11s", |system| clock_jumps(system, 11)),
     Measure::One("clock-back-3s", |system| clock_jumps(system, -3)),
-    Measure::One("asynchronous-standby", standby),
+    Measure::One("asynchronous-standby", |system| standby::tokens(system, false, &["B"], "C")),
+    Measure::One("token-goes-back", |system| standby::tokens(system, false, &["B", "C"], "D")),
+    Measure::One("synchronous-standby", |system| standby::tokens(system, true, &["B"], "C")),
+    Measure::One("commit-without-standby", standby::commit_without_standby),
+    Measure::One("advisory-lock-after-promotion", standby::advisory_lock),
     Measure::One("claims-at-once", claims_at_once),
     Measure::One("killed-holder", killed_holder),
     Measure::One("silent-host", |system| silent_host(system, 600, 40)),
@@ -161,47 +166,6 @@ fn clock_jumps(system: &System, seconds: i64) -> Result<Observed> {
     clock.jump(seconds)?;
     let next = until("the end of the lease", 20, || Ok(claim(&mut client, "job", "b", 10.0)?.is_some()))?;
     Ok(Observed::Times(vec![between(claimed, next)]))
-}
-
-/// The primary fails right after a claim that its asynchronous standby has not received.
-fn standby(system: &System) -> Result<Observed> {
-    let mut primary = Database::new(system, &[])?;
-    let mut client = primary.client()?;
-    client.batch_execute(TABLE)?;
-    let first = claim(&mut client, "job", "a", 0.1)?.context("a free row")?;
-    let host = Host::new()?;
-    let address = primary.0.host.address().to_string();
-    let backup = [
-        &system.program("pg_basebackup"),
-        "-D",
-        "data",
-        "-h",
-        &address,
-        "-U",
-        "postgres",
-        "-R",
-        "-c",
-        "fast",
-    ];
-    let backup = Server::new(&host, backup)?;
-    complete(&mut backup.command())?;
-    let standby = Database::on(system, &host, &backup.folder, &[], Ok)?;
-    until("replication", 20, || {
-        let streams = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
-        Ok(client.query_one(streams, &[])?.get::<_, i64>(0) == 1)
-    })?;
-    standby.0.host.isolate()?;
-    let second = claim(&mut client, "job", "b", 60.0)?.context("an expired row")?;
-    // Otherwise the host of the primary would still send the data of its dead process.
-    primary.0.host.isolate()?;
-    primary.crash();
-    standby.0.host.reconnect()?;
-    let mut client = standby.client()?;
-    client.batch_execute("SELECT pg_promote()")?;
-    // Now the client of the old primary learns that its connection is closed.
-    primary.0.host.reconnect()?;
-    let third = claim(&mut client, "job", "c", 60.0)?.context("an expired row")?;
-    Ok(Observed::Answer(format!("A {first}, B {second}, C {third}")))
 }
 
 /// Lets 20 clients claim one free row, several times. Returns whether two of them ever get it.

@@ -64,13 +64,6 @@ fn only_the_older_redisson_stops_renewing() {
 }
 
 #[test]
-fn lint_names_the_newer_default_of_hazelcast() {
-    let of = |lock| document(lock, "hazelcast-lock", PAUSE);
-    assert!(finds(&of(r#"kind = "hazelcast""#), Rule::OlderVersion));
-    assert!(!finds(&of(r#"kind = "hazelcast", ttl = "300s""#), Rule::OlderVersion));
-}
-
-#[test]
 fn replicas_do_not_replace_persistence() {
     for (persistence, is_found) in [("", true), (r#", persistence = "always""#, false)] {
         let lock = format!(r#"kind = "redis-replicated", wait = 2, token = "counter"{persistence}"#);

@@ -59,7 +59,7 @@ fn a_refused_connection_ends_a_hold_unless_the_client_ignores_losses() {
     let text = r#"
 duration = "40s"
 lock = { kind = "postgres-advisory" }
-worker = [{ name = "A", program = [{ acquire = "cron" }, { work = "1h" }] }]
+worker = [{ name = "A", renew = "10s", program = [{ acquire = "cron" }, { work = "1h" }] }]
 fault = [{ id = "f", kind = "crash", on = "n1", at = "5s", for = "20s" }]
 "#;
     for (on_loss, is_ended) in [("report", true), ("retry", false)] {

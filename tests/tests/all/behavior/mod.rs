@@ -3,6 +3,7 @@
 mod clients;
 mod connections;
 mod consul_lock;
+mod defaults;
 mod expiry;
 mod fixed;
 mod health_check;
@@ -21,6 +22,7 @@ mod schedules;
 mod second_acquire;
 mod sentinels;
 mod shutdowns;
+mod standbys;
 mod zookeeper;
 
 use document::Document;

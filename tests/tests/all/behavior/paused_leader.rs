@@ -24,7 +24,7 @@ fn a_leader_that_resumes_in_a_partition_first_finishes_its_period() {
                 &format!(r#"kind = "pause", on = "n1", at = "{at}", for = "{length}""#),
                 &format!(r#"kind = "partition", from = "n1", to = "others", at = "{at}""#),
             ]);
-            let run = run(CLUSTER, &[("lock.kind", kind), ("fault", &both)]);
+            let run = run(CLUSTER, &[("lock.kind", kind), ("lock.check_quorum", "true"), ("fault", &both)]);
             let expected = SimTime::ZERO + Span::from_millis(steps_down);
             assert_eq!(run.facts.leader_terms[0].until, Some(expected), "{kind}: {both}");
         }

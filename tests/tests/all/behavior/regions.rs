@@ -7,15 +7,16 @@ use kernel::SimTime;
 use scenario::facts::Ending;
 use scenario::{Run, simulate};
 
-use super::{faults, holders, run};
+use super::{error, faults, holders, run};
 
 const KINDS: [&str; 2] = ["dynamodb-item", "dynamodb-lock-client"];
+const LAG: &str = r#", lag = "0s""#;
 
 fn table(kind: &str) -> String {
     format!(
         r#"
 duration = "1m"
-lock = {{ kind = "{kind}", nodes = ["east", "west", "south"], ttl = "10s" }}
+lock = {{ kind = "{kind}", nodes = ["east", "west", "south"], ttl = "10s"{LAG} }}
 network.link = [{{ from = "lock", to = "lock", delay = "800ms" }}, {{ from = "B", to = "east", delay = "40ms" }}]
 worker = [
   {{ name = "A", start = "1s", program = [{{ acquire = "job" }}, {{ work = "5s" }}, {{ release = "job" }}] }},
@@ -79,7 +80,8 @@ fn one_region_is_the_remedy_and_only_a_table_with_one_assumes_it() {
         let run = simulate(&document.scenario().unwrap());
         assert_eq!((granted_by(&run), has_overlap(&run)), (vec!["east", "east"], false), "{kind}");
 
-        let single = untitled(&table(kind), &[("lock.nodes", "['east']")]).scenario().unwrap();
+        let single =
+            untitled(&table(kind).replace(LAG, ""), &[("lock.nodes", "['east']")]).scenario().unwrap();
         assert_eq!(omissions(&single), omissions(&scenario) + 1, "{kind}");
     }
 }
@@ -87,7 +89,7 @@ fn one_region_is_the_remedy_and_only_a_table_with_one_assumes_it() {
 #[test]
 fn the_servers_of_another_kind_do_not_become_regions() {
     for kind in KINDS {
-        let scenario = untitled(&table("etcd"), &[("lock.kind", kind)]).scenario().unwrap();
+        let scenario = untitled(&table("etcd").replace(LAG, ""), &[("lock.kind", kind)]).scenario().unwrap();
         assert_eq!(scenario.lock.nodes(), ["east"]);
     }
 }
@@ -107,5 +109,90 @@ fn a_run_with_a_fault_of_another_region_is_explained() {
     ] {
         let run = fencepost_tests::played("global-table", None, &[("fault", &faults(&[fault]))]).explained();
         assert!(run.assessment.is_unsafe && !run.focus.steps.is_empty(), "{fault}");
+    }
+}
+
+/// A job in two regions, whose workers run beside them.
+fn job_in_regions(kind: &str) -> String {
+    format!(
+        r#"
+duration = "1m"
+lock = {{ kind = "{kind}", nodes = ["east", "west"], ttl = "10s" }}
+store = [{{ name = "db", kind = "unfenced" }}]
+worker = [
+  {{ name = "A", host = "east", start = "1s", renew.automatic = false, program = [{{ acquire = "job" }}, {{ read = "db" }}, {{ items = 1, steps = [{{ work = "4s" }}, {{ write = "db" }}] }}, {{ release = "job" }}] }},
+  {{ name = "B", extends = "A", host = "west", start = "1.3s" }},
+]"#
+    )
+}
+
+#[test]
+fn a_worker_uses_the_region_of_its_host_whose_copy_lags() {
+    for kind in KINDS {
+        for (lag, start, duplicates) in
+            [(None, "1.9s", 1), (None, "2.1s", 0), (Some("3s"), "3.9s", 1), (Some("100ms"), "1.3s", 0)]
+        {
+            let changes: Vec<_> =
+                lag.map(|lag| ("lock.lag", lag)).into_iter().chain([("worker.B.start", start)]).collect();
+            let run = run(&job_in_regions(kind), &changes);
+            assert_eq!(granted_by(&run), ["east", "west"], "{kind} {changes:?}");
+            assert_eq!(run.verdict.duplicates, duplicates, "{kind} {changes:?}");
+            assert_eq!(run.scenario.lock.assumed_lag().is_some(), lag.is_none());
+        }
+    }
+}
+
+#[test]
+fn a_worker_that_switches_regions_gets_a_lock_that_the_failed_one_has_granted() {
+    let fails = faults(&["kind = 'crash', on = 'east', at = '1.2s'"]);
+    for kind in KINDS {
+        for (switches, regions, duplicates) in [("false", &["east"][..], 0), ("true", &["east", "west"], 1)] {
+            let changes = [
+                ("worker.A.host", "app"),
+                ("worker.B.host", "app2"),
+                ("lock.switch_region", switches),
+                ("fault", &fails),
+            ];
+            let run = run(&job_in_regions(kind), &changes);
+            assert_eq!((&granted_by(&run)[..], run.verdict.duplicates), (regions, duplicates), "{kind}");
+        }
+    }
+}
+
+#[test]
+fn strong_consistency_excludes_the_workers_of_all_regions() {
+    for kind in KINDS {
+        for fault in [&[][..], &["kind = 'crash', on = 'east', at = '1.2s'"]] {
+            let changes = [("lock.switch_region", "true"), ("fault", &faults(fault))];
+            let mut document = untitled(&job_in_regions(kind), &changes);
+            let scenario = document.scenario().unwrap();
+            assert_eq!(simulate(&scenario).verdict.duplicates, 1, "{kind} {fault:?}");
+            document
+                .remedy(&scenario, RemedyKind::StrongConsistency, None)
+                .unwrap()
+                .apply(&mut document)
+                .unwrap();
+            let run = simulate(&document.scenario().unwrap()).explained();
+            assert_eq!(run.scenario.lock.nodes(), ["east", "west", "third"]);
+            assert_eq!(
+                (holders(&run).len(), has_overlap(&run), run.verdict.duplicates),
+                (2, false, 0),
+                "{kind} {fault:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_lag_or_a_mode_that_makes_no_sense_is_an_error_of_its_key() {
+    let strong = [("lock.nodes", "['east', 'west', 'south']"), ("lock.consistency", "strong")];
+    for (changes, key) in [
+        (vec![("lock.consistency", "strong")], "lock.consistency"),
+        ([&strong[..], &[("lock.lag", "1s")]].concat(), "lock.lag"),
+        ([&strong[..], &[("lock.deleted_after", "1h")]].concat(), "lock.deleted_after"),
+        (vec![("lock.nodes", "['east']"), ("lock.lag", "1s")], "lock.lag"),
+        (vec![("lock.nodes", "['east']"), ("lock.switch_region", "true")], "lock.switch_region"),
+    ] {
+        assert!(error(&job_in_regions(KINDS[0]), &changes).contains(key), "{changes:?}");
     }
 }

@@ -85,9 +85,7 @@ fn check_roles(run: &Run, view: &SystemView, name: &str) {
             _ if world.health(process) == Health::Down => None,
             Actor::Lock(Server::Etcd(server), _) => Some(word(server.raft().role())),
             Actor::Lock(Server::Member(member), _) => Some(word(member.raft().role())),
-            Actor::Lock(Server::Single(server), _)
-                if let AnyService::RedisReplicated(redis) = server.service() =>
-            {
+            Actor::Lock(Server::Single(server), _) if let AnyService::Copies(redis) = server.service() => {
                 Some(if redis.is_primary() { "primary" } else { "replica" })
             }
             _ => None,
@@ -137,7 +135,7 @@ fn every_kind_of_lock_has_a_picture_and_a_failover_if_a_server_leads() {
             (holder.map(|holder| holder.node.process), holder.and_then(|holder| holder.token));
         assert_eq!(holder.is_some(), kind.shape != Shape::NoService, "{lock}");
         for server in &view.servers {
-            if let Shape::ReplicatedLog { .. } = kind.shape {
+            if let Shape::ReplicatedLog { .. } = scenario.lock.kind().shape {
                 let entry = server.log.iter().rfind(|entry| entry.token.is_some()).expect(kind.name);
                 assert_eq!((entry.worker, entry.token, entry.is_committed), (holder, token, true), "{lock}");
             } else {
