@@ -29,9 +29,11 @@ mod wording;
 
 pub use kit::added_fault::HarmfulFault;
 pub use kit::added_fault::HolderFault;
+pub use kit::cell::FixCell;
 pub use kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
+pub use kit::failed_run::{FailedRun, Origin};
 pub use kit::mark::Mark;
 pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
@@ -49,9 +51,7 @@ pub use questions::counterexample::{
 };
 pub use questions::fixes::Cost;
 pub use questions::fixes::Shares;
-pub use questions::fixes::{
-    CellResult, FailedRun, Fix, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, Origin, Purpose,
-};
+pub use questions::fixes::{Fix, FixSearch, FixTable, FixTableRow, Fixes, Purpose};
 pub use questions::incidents::UnknownStarts;
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
@@ -72,6 +72,7 @@ pub use questions::playground::{
 pub use questions::presets::{preset, presets};
 pub use questions::safety::{Safety, SafetySearch};
 pub use questions::safety_example::SafetyExample;
+pub use questions::system::FixColumn;
 pub use questions::tolerances::{
     Effort, Figure, FigureGroup, Limit, Margin, Requests, Tolerance, ToleranceSearch, Tolerances,
 };

@@ -3,10 +3,12 @@
 pub(crate) mod added_fault;
 pub(crate) mod bisect;
 pub(crate) mod catalogue;
+pub(crate) mod cell;
 pub(crate) mod claim;
 pub(crate) mod cover;
 pub(crate) mod covered;
 pub(crate) mod deviation;
+pub(crate) mod failed_run;
 pub(crate) mod lab;
 pub(crate) mod least_length;
 pub(crate) mod mark;

@@ -17,5 +17,6 @@ pub(crate) mod promise;
 pub(crate) mod safety;
 pub(crate) mod safety_example;
 mod searches;
+pub(crate) mod system;
 pub(crate) mod tolerances;
 pub(crate) mod tune;

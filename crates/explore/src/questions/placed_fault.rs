@@ -6,7 +6,7 @@ use document::model::Fault;
 use document::{Document, FaultKey, Path};
 use scenario::Trial;
 
-use super::fixes::system::{at_other_starts, is_movable};
+use super::system::{at_other_starts, is_movable};
 use crate::kit::outcome::Failure;
 use crate::kit::search::Work;
 use crate::kit::sweep::{Budget, Survey, Sweep};

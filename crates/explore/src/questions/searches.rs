@@ -1,4 +1,4 @@
-//! Implements [`Search`] for the searches that programs can distribute.
+//! Implements [`Search`] for the searches that programs distribute, or that another search awaits.
 
 use crate::kit::search::Search;
 use crate::kit::strip::StripSearch;
@@ -7,6 +7,7 @@ use crate::questions::fixes::FixSearch;
 use crate::questions::incidents::HarmfulTimeSearch;
 use crate::questions::locks::CellSearch;
 use crate::questions::longest_safe::LongestSafeSearch;
+use crate::questions::safety::SafetySearch;
 use crate::questions::tolerances::ToleranceSearch;
 use crate::questions::tune::{TradeOffSearch, TuneSearch};
 
@@ -26,6 +27,7 @@ searches!(
     FixSearch,
     HarmfulTimeSearch,
     LongestSafeSearch,
+    SafetySearch,
     StripSearch,
     ToleranceSearch,
     TradeOffSearch,

@@ -8,8 +8,9 @@ use kernel::Span;
 
 use super::faults::{clause, noun};
 use crate::kit::catalogue::Role;
+use crate::kit::cell::FixCell;
 use crate::kit::deviation::Deviation;
-use crate::questions::fixes::{FailedRun, FixCell};
+use crate::kit::failed_run::FailedRun;
 
 impl FailedRun {
     /// Returns a clause such as "A's pause starts at 4 s"; empty for the scenario as written.

@@ -11,12 +11,14 @@ use super::locks::link;
 use super::marks::{CellText, OWN_RETRY, unknown};
 use super::report::set;
 use crate::kit::catalogue::{KINDS, Lengths};
+use crate::kit::cell::FixCell;
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
 use crate::kit::mark::Mark;
 use crate::kit::outcome::Failure;
-use crate::questions::fixes::{CellResult, FixCell, FixColumn, FixTable, FixTableRow, Fixes, Purpose};
+use crate::questions::fixes::{FixTable, FixTableRow, Fixes, Purpose};
 use crate::questions::locks::LockFault;
+use crate::questions::system::FixColumn;
 
 impl FixColumn {
     /// Returns the name in reports.
@@ -49,29 +51,6 @@ impl FixColumn {
             Self::OwnRetry => "the holder's own retry",
             Self::Drift => "a clock drift",
             Self::OtherStarts => "another start of the scenario's own faults",
-        }
-    }
-}
-
-impl CellResult {
-    /// Returns the name in reports.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Holds => "holds",
-            Self::Unknown => "unknown",
-            Self::AtRisk => "at-risk",
-            Self::Reduced => "reduced",
-            Self::Fails => "fails",
-        }
-    }
-
-    pub const fn mark(self) -> &'static str {
-        match self {
-            Self::Holds => "✓",
-            Self::Unknown => "?",
-            Self::AtRisk => "!",
-            Self::Reduced => "↓",
-            Self::Fails => "✗",
         }
     }
 }
@@ -232,10 +211,7 @@ impl FixTable {
         let pause = self.columns.iter().position(|column| *column == FixColumn::Fault(LockFault::Pause));
         self.rows.iter().any(|row| {
             let is_unchecked = row.fix.is_some_and(|index| fixes.fixes[index].has_unchecked_store);
-            is_unchecked
-                && pause
-                    .and_then(|column| row.cells[column].as_ref())
-                    .is_some_and(|cell| cell.result == CellResult::Holds)
+            is_unchecked && pause.and_then(|column| row.cells[column].as_ref()).is_some_and(FixCell::holds)
         })
     }
 
@@ -254,9 +230,9 @@ impl FixTable {
             let cell = cell.as_ref()?;
             let value = json!({
                 "data": cell.data.name(),
-                "unsafe": cell.result == CellResult::Fails && cell.failure == Failure::Damage,
-                "at_risk": cell.result == CellResult::AtRisk,
-                "result": cell.result.name(),
+                "unsafe": cell.fails() && cell.failure == Failure::Damage,
+                "at_risk": cell.is_at_risk(),
+                "result": cell.result_name(),
                 "mark": cell.mark().name(),
                 "failure": cell.failure.name(),
                 "new": cell.is_new,
@@ -286,6 +262,17 @@ impl FixTable {
 }
 
 impl FixCell {
+    /// Returns the name of the result in reports.
+    const fn result_name(&self) -> &'static str {
+        match self.result {
+            Mark::NoneFound => "holds",
+            Mark::Unknown => "unknown",
+            Mark::GrantedTwice => "at-risk",
+            _ if self.is_reduced => "reduced",
+            Mark::LostLock | Mark::StuckLock | Mark::NotDone | Mark::Damage => "fails",
+        }
+    }
+
     fn when(&self) -> String {
         if self.deviation == Deviation::AsWritten {
             "in this run".to_owned()
@@ -315,12 +302,12 @@ impl FixCell {
             Mark::GrantedTwice if self.loses_grant() => {
                 format!("no damage, but the service loses a grant {when}")
             }
-            Mark::GrantedTwice if self.result == CellResult::AtRisk => {
+            Mark::GrantedTwice if self.is_at_risk() => {
                 format!("{} {when}, and the store checks nothing", mark.text())
             }
             _ => format!("{} {when}", mark.text()),
         };
-        if self.result == CellResult::Reduced {
+        if self.is_reduced {
             text += ", though less than before";
         }
         if self.is_new || self.has_new_mark {

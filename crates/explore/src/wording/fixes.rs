@@ -8,10 +8,11 @@ use scenario::{Data, Judged};
 
 use super::faults::{noun, retry_effect};
 use super::strips::percent;
+use crate::kit::failed_run::{FailedRun, Origin};
 use crate::kit::outcome::Failure;
 use crate::kit::remedy_set::KEY_RETENTION;
 use crate::questions::fixes::goal::damage;
-use crate::questions::fixes::{Cost, Examined, FailedRun, Fix, Fixes, Origin};
+use crate::questions::fixes::{Cost, Examined, Fix, Fixes};
 
 pub(super) const NOT_ALL_TRIED: &str = "The runs are too long to try all other faults.";
 

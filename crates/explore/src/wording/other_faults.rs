@@ -22,12 +22,10 @@ impl OtherFaultSearch {
     /// Returns the result so far in a few words, such as "A pause of 11 s breaks it".
     pub fn summary(&self) -> String {
         if let Some(found) = self.found() {
-            return if self.findings.retry.is_some() { RETRY.to_owned() } else { found.summary() };
+            return if self.retry().is_some() { RETRY.to_owned() } else { found.summary() };
         }
         match self.cell() {
-            Some((_, Mark::Damage)) if self.findings.row.as_ref().is_some_and(|row| row.repeats_write) => {
-                RETRY.to_owned()
-            }
+            Some((_, Mark::Damage)) if self.row().is_some_and(|row| row.repeats_write) => RETRY.to_owned(),
             Some((column, Mark::GrantedTwice)) => format!("{}: two holders", column.title()),
             Some((column, Mark::StuckLock)) => format!("{}: a stuck lock", column.title()),
             Some((column, Mark::NotDone)) => format!("{}: job not done", column.title()),
@@ -42,8 +40,7 @@ impl OtherFaultSearch {
     pub fn details(&self) -> Vec<String> {
         if let Some(found) = self.found() {
             let repeat = self
-                .findings
-                .retry
+                .retry()
                 .map(|run| format!("The holder repeats its own write. {}", retry_advice(run.duplicates > 0)));
             return [found.sentence()].into_iter().chain(repeat).collect();
         }
@@ -55,7 +52,7 @@ impl OtherFaultSearch {
             Safety::Unknown => Vec::new(),
             Safety::Exposed { .. } | Safety::Damaged => vec![self.safety().text()],
         };
-        if let Some(Summary { worst: (mark, column), repeats_write, covered }) = &self.findings.row {
+        if let Some(Summary { worst: (mark, column), repeats_write, covered }) = self.row() {
             details.push(match mark {
                 Mark::NoneFound if *repeats_write => "No other single fault did damage.".to_owned(),
                 Mark::NoneFound => "No single fault did damage.".to_owned(),

@@ -4,9 +4,10 @@ use document::remedies::RemedyKind;
 use document::text::capitalised;
 
 use super::fixes::{idle, joined};
+use crate::kit::failed_run::FailedRun;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::order::FIRST;
-use crate::questions::fixes::{FailedRun, Fix, Fixes, Purpose};
+use crate::questions::fixes::{Fix, Fixes, Purpose};
 
 /// A fix in a few short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]

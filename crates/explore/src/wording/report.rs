@@ -12,10 +12,11 @@ use scenario::{Amount, VerdictNumber};
 use serde_json::{Map, Value, json};
 
 use super::claims;
+use crate::kit::failed_run::{FailedRun, Origin};
 use crate::kit::outcome::Outcome;
 use crate::kit::strip::{Interval, Strip};
 use crate::questions::counterexample::{Coverage, SearchAnswer, SearchResult};
-use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
+use crate::questions::fixes::{Cost, Fix, Fixes};
 use crate::questions::longest_safe::LongestSafe;
 use crate::questions::odds::Odds;
 use crate::questions::safety::Safety;

@@ -2,8 +2,9 @@
 
 use document::Document;
 use document::remedies::RemedyKind as Kind;
-use explore::CellResult::{Fails, Holds, Unknown};
-use explore::{Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, Purpose};
+use explore::{
+    Failure, FixCell, FixColumn, FixSearch, FixTable, FixTableRow, Fixes, LockFault, Mark, Purpose,
+};
 use fencepost_tests::documents::{leaders_that_outlast_the_scenario, untitled};
 use fencepost_tests::sweeps;
 use kernel::Span;
@@ -95,17 +96,14 @@ const BLIND: (&str, &str) =
 
 /// Returns true if the run of a cell shows another result than the cell.
 fn replays_otherwise(document: &Document, cell: &FixCell) -> bool {
-    let Some(changes) = &cell.changes else { return cell.result != Unknown };
+    let Some(changes) = &cell.changes else { return cell.result != Mark::Unknown };
     let shown = FixCell::run(document, changes).unwrap();
-    match cell.result {
+    if cell.fails() {
         // The page shows the plain run, which must last until its failure.
-        Fails => !cell.failure.occurs_in(&scenario::Trial::new(&shown.scenario().unwrap()).judge()),
-        Holds => {
-            let run = settled(&shown);
-            cell.failure.occurs_in(&run) || run.assessment.is_unsafe
-        }
-        _ => false,
+        return !cell.failure.occurs_in(&scenario::Trial::new(&shown.scenario().unwrap()).judge());
     }
+    let has_failure = |run: scenario::Judged| cell.failure.occurs_in(&run) || run.assessment.is_unsafe;
+    cell.holds() && has_failure(settled(&shown))
 }
 
 mod laws {
@@ -120,7 +118,7 @@ mod laws {
             assert!(answer.table.rows.len() <= 7 && answer.table.is_filled(), "{name}");
             for row in &answer.table.rows {
                 for (column, cell) in answer.table.columns.iter().zip(row.cells.iter().flatten()) {
-                    failing += usize::from(cell.result == Fails);
+                    failing += usize::from(cell.fails());
                     if replays_otherwise(&document, cell) {
                         wrong.push(format!("{name}: {:?}, {}", answer.kinds(row), column.name()));
                     }
@@ -130,7 +128,7 @@ mod laws {
                     wrong.push(format!("{name}: {} improves no cell", fix.name()));
                 }
                 let is_limit = |(column, cell): &(&FixColumn, &FixCell)| {
-                    cell.result == Fails && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
+                    cell.fails() && matches!(column, FixColumn::Fault(_) | FixColumn::OwnRetry)
                 };
                 for (column, cell) in
                     answer.table.columns.iter().zip(row.cells.iter().flatten()).filter(is_limit)
@@ -183,7 +181,7 @@ fn a_fence_does_not_hold_if_a_short_crash_of_a_server_repeats_a_token() {
     assert!(answer.table.rows.len() > 1);
     for row in &answer.table.rows {
         let cell = answer.cell(row, FixColumn::Fault(LockFault::ServerFailure));
-        assert_eq!((cell.result, cell.data), (Fails, Data::Damaged), "{:?}", answer.kinds(row));
+        assert_eq!((cell.fails(), cell.data), (true, Data::Damaged), "{:?}", answer.kinds(row));
         let run = FixCell::run(&document, cell.changes.as_ref().unwrap()).unwrap();
         assert_eq!(settled(&run).assessment.data, Data::Damaged);
     }
@@ -200,7 +198,7 @@ fn a_cell_fails_if_its_damage_is_rare() {
         let answer = Answer::of(&document);
         for fault in faults {
             let cell = answer.cell(&answer.table.rows[0], FixColumn::Fault(*fault));
-            assert_eq!((cell.result, cell.failure), (Fails, Failure::Damage), "{story}, {fault:?}");
+            assert_eq!((cell.fails(), cell.failure), (true, Failure::Damage), "{story}, {fault:?}");
             assert!(!replays_otherwise(&document, cell), "{story}, {fault:?}");
         }
     }
@@ -332,7 +330,7 @@ fn a_job_that_outlasts_its_lease_without_a_fault_gets_its_correction_first() {
     assert_eq!(answer.table.rows[1].purpose, Some(Purpose::Prevent));
     assert_eq!(answer.table.heading(Purpose::Prevent), Purpose::Prevent.heading());
     assert!(!answer.table.columns.contains(&FixColumn::OwnFault));
-    assert_eq!(answer.cell(answer.row(Kind::IdempotencyKeys), PAUSE).result, Holds);
+    assert!(answer.cell(answer.row(Kind::IdempotencyKeys), PAUSE).holds());
 }
 
 #[test]
@@ -344,7 +342,7 @@ fn a_holder_that_gives_up_early_tries_for_longer_and_another_lock_has_new_damage
     let restart = FixColumn::Fault(LockFault::Restart);
     let (before, after) =
         (answer.cell(&answer.table.rows[0], restart), answer.cell(answer.row(Kind::ConnectionLock), restart));
-    assert_eq!((before.result, after.result, after.is_new), (Holds, Fails, true));
+    assert_eq!((before.holds(), after.fails(), after.is_new), (true, true, true));
 }
 
 #[test]
@@ -368,10 +366,7 @@ fn a_longer_lease_fails_if_the_clock_of_a_waiting_worker_jumps() {
         ("worker.A.renew", "{ automatic = false, give_up = 'never', on_loss = 'retry' }"),
         ("fault", "[]"),
     ]));
-    assert_eq!(
-        answer.cell(answer.row(Kind::LongerLease), FixColumn::Fault(LockFault::ClockJump)).result,
-        Fails
-    );
+    assert!(answer.cell(answer.row(Kind::LongerLease), FixColumn::Fault(LockFault::ClockJump)).fails());
 }
 
 #[test]
@@ -417,7 +412,7 @@ fn a_job_that_hangs_gets_a_maximum_run_time_whatever_its_library() {
 #[test]
 fn a_longer_lease_fails_if_both_faults_last_longer() {
     let answer = Answer::of(&document("stale-read", &[]));
-    assert_eq!(answer.cell(answer.row(Kind::LongerLease), FixColumn::OwnFault).result, Fails);
+    assert!(answer.cell(answer.row(Kind::LongerLease), FixColumn::OwnFault).fails());
 }
 
 #[test]
@@ -426,7 +421,7 @@ fn a_cell_without_budget_does_not_hold() {
     while !search.advance(u64::MAX) {}
     let answer = Answer { fixes: search.result(), table: search.table() };
     assert!(answer.table.rows.len() > 1);
-    assert!(answer.table.rows.iter().all(|row| answer.cell(row, PAUSE).result != Holds));
+    assert!(answer.table.rows.iter().all(|row| !answer.cell(row, PAUSE).holds()));
 }
 
 #[test]
@@ -488,8 +483,8 @@ fn only_the_own_retry_fails_if_a_late_write_replaces_a_newer_one() {
     ]);
     let answer = Answer::of(&document);
     let cell = |column| answer.cell(&answer.table.rows[0], column);
-    assert_eq!(cell(FixColumn::Fault(LockFault::DelayedWrite)).result, Holds);
-    assert_eq!(cell(FixColumn::OwnRetry).result, Fails);
+    assert!(cell(FixColumn::Fault(LockFault::DelayedWrite)).holds());
+    assert!(cell(FixColumn::OwnRetry).fails());
     assert!(!replays_otherwise(&document, cell(FixColumn::OwnRetry)));
 }
 
@@ -518,7 +513,7 @@ fn a_job_of_hours_gets_a_result_in_every_cell() {
             .rows
             .iter()
             .flat_map(|row| &row.cells)
-            .all(|cell| cell.as_ref().unwrap().result != Unknown)
+            .all(|cell| cell.as_ref().unwrap().result != Mark::Unknown)
     );
 }
 
@@ -527,7 +522,7 @@ fn every_cell_of_the_later_rows_has_its_first_runs_before_any_has_many() {
     let mut search = FixSearch::of(&document("double-charge", &[])).unwrap();
     let crosses = |table: FixTable| {
         let cells = table.rows.into_iter().flat_map(|row| row.cells).flatten();
-        cells.filter(|cell| cell.result == Fails).count()
+        cells.filter(|cell| cell.fails()).count()
     };
     let mut early = Vec::new();
     while !search.advance(250) {

@@ -15,7 +15,7 @@ use scenario::{Judged, Run, Simulation, Trial};
 
 pub(crate) use self::task::{Part, Shared, Task};
 use super::bisect::Bisection;
-use super::search::Work;
+use super::search::{Search, Work};
 use super::strip::{Interval, Strip, StripSearch, forget_snapshots, sample};
 use super::sweep::{Query, Record, Survey, Sweep};
 
@@ -127,6 +127,13 @@ impl Lab {
         let (answer, work) = simulate()?;
         self.count(work);
         Some(answer)
+    }
+
+    /// Runs another search to its end, in the turns of this one. It keeps its own budget.
+    pub(crate) async fn finish(&self, search: &mut dyn Search) {
+        while !search.advance(1) {
+            self.turn().await;
+        }
     }
 
     /// Runs a scenario to its duration.

@@ -14,7 +14,7 @@ use crate::kit::outcome::Failure;
 use crate::kit::violation::{Harm, Sought, Violation};
 
 /// A fault with its start, and its settled run.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Hit {
     pub(crate) fault: NewFault,
     pub(crate) role: Role,

@@ -1,22 +1,20 @@
 //! Searches the cells of the table for each fix, and derives from them what still breaks it.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
-use document::Document;
 use document::model::{Fault, Scenario};
 
 use super::goal::{Goal, Subject};
 use super::own_fault::Repaired;
-use super::system;
-use super::table::{CellResult, FixCell, FixColumn};
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::cell::FixCell;
 use crate::kit::claim::Basis;
 use crate::kit::covered::Covered;
 use crate::kit::lab::Lab;
 use crate::kit::mark::Mark;
-use crate::kit::sweep::{Hit, Record};
 use crate::kit::trial::{remedied, scenario_of};
-use crate::questions::locks::{LockFault, OwnLock, Shown};
+use crate::questions::locks::LockFault;
+use crate::questions::system::{self, FixColumn, System};
 
 pub(super) const PAUSE: FixColumn = FixColumn::Fault(LockFault::Pause);
 
@@ -87,20 +85,15 @@ impl Columns {
 pub(super) struct Cells {
     /// Index of the candidate.
     pub(super) tried: Option<usize>,
-    document: Option<Document>,
+    /// `None` if the fix fits only its own run.
+    pub(super) system: Option<System>,
     searched: Vec<(FixColumn, OnceLock<Searched>)>,
-    /// The first cell that needs it computes it.
-    lock: OnceLock<Option<OwnLock>>,
-    /// The pauses of the workers, if they were swept before their column.
-    pauses: OnceLock<Arc<Record>>,
 }
 
 /// The result of the search for one cell.
 #[derive(Debug)]
 struct Searched {
     cell: FixCell,
-    /// The answer from which the cell is made, unless that is about a run to repair.
-    shown: Option<Shown>,
     runs: u64,
 }
 
@@ -115,28 +108,11 @@ impl Cells {
         let columns =
             [FixColumn::ThisRun, FixColumn::OwnFault].into_iter().chain(system::columns(&subject.scenario));
         let searched = columns.map(|column| (column, OnceLock::new())).collect();
-        Self { tried, document, searched, lock: OnceLock::new(), pauses: OnceLock::new() }
+        Self { tried, system: document.map(System::new), searched }
     }
 
     pub(super) fn scenario(&self) -> Option<Scenario> {
-        self.document.as_ref()?.scenario().ok()
-    }
-
-    pub(super) fn has_added_rival(&self) -> bool {
-        self.lock.get().is_some_and(|lock| lock.as_ref().is_some_and(OwnLock::has_added_rival))
-    }
-
-    fn lock(&self) -> Option<&OwnLock> {
-        self.lock.get_or_init(|| OwnLock::of(self.document.as_ref()?)).as_ref()
-    }
-
-    /// Returns true if a pause of a worker does damage, or can leave the job undone. The column for pauses continues from these runs.
-    pub(super) async fn fails_with_paused_worker(&self, lab: &Lab) -> bool {
-        let Some(lock) = self.lock() else { return false };
-        let record = lock.under_pauses_of_workers(lab).await;
-        let record = self.pauses.get_or_init(|| record);
-        let is_undone = |hit: &Hit| Failure::NoProgress.occurs_in(&hit.judged);
-        record.found.is_some() || record.least_available.as_ref().is_some_and(is_undone)
+        self.system.as_ref()?.document.scenario().ok()
     }
 
     pub(super) async fn search(
@@ -146,31 +122,31 @@ impl Cells {
         fix: Option<&Fix>,
         column: FixColumn,
     ) {
-        let mut shown = None;
-        let mut cell = match (column, goal, &self.document) {
-            (FixColumn::ThisRun, Some(goal), _) => this_run(lab, goal, fix).await,
-            (FixColumn::OwnFault, Some(goal), _) => self.own_fault(lab, goal, fix).await,
-            (_, _, Some(document)) => {
-                shown = system::search(lab, document, self.lock(), column, self.pauses.get()).await;
-                shown.clone().map_or(FixCell::untried(Failure::Damage), FixCell::of_shown)
-            }
-            (_, _, None) => FixCell::untried(Failure::Damage),
+        let cell = match (column, goal, &self.system) {
+            (FixColumn::ThisRun, Some(goal), _) => Some(this_run(lab, goal, fix).await),
+            (FixColumn::OwnFault, Some(goal), _) => Some(self.own_fault(lab, goal, fix).await),
+            (_, _, Some(system)) => system.cell(lab, column).await,
+            (_, _, None) => None,
         };
-        cell.end_with_work(lab, subject, fix.map_or(&[], |fix| &fix.changes)).await;
+        let mut cell = cell.unwrap_or(FixCell::untried(Failure::Damage));
+        cell.end_with_work(lab, (&subject.document, &subject.scenario), fix.map_or(&[], |fix| &fix.changes))
+            .await;
         if let Some((_, searched)) = self.searched.iter().find(|(own, _)| *own == column) {
-            searched.get_or_init(|| Searched { cell, shown, runs: lab.spent().runs });
+            searched.get_or_init(|| Searched { cell, runs: lab.spent().runs });
         }
     }
 
     async fn own_fault(&self, lab: &Lab, goal: &Goal, fix: Option<&Fix>) -> FixCell {
         let this_run = this_run(lab, goal, fix).await;
         // The first column has this failure, so it is no limit of the fix.
-        if this_run.result != CellResult::Holds {
+        if !this_run.holds() {
             return FixCell { failed: None, ..this_run };
         }
         let Some(fix) = fix else { return this_run };
         match Repaired::new(goal, fix) {
-            Some(repaired) if !fix.needs_operator() => repaired.cell(lab, &this_run, self.lock()).await,
+            Some(repaired) if !fix.needs_operator() => {
+                repaired.cell(lab, &this_run, self.system.as_ref().and_then(System::lock)).await
+            }
             _ => FixCell::untried(goal.run.failure),
         }
     }
@@ -191,7 +167,7 @@ pub(super) async fn this_run(lab: &Lab, goal: &Goal, fix: Option<&Fix>) -> FixCe
     let Some(after) = after else { return FixCell::untried(run.failure) };
     let mut cell = FixCell::of_run(run.failure, run.deviation.clone(), run.changes.clone(), after);
     if fix.repairs == 0 && !fix.removes {
-        cell.result = CellResult::Reduced;
+        (cell.result, cell.is_reduced) = (Mark::of_failure(cell.failure), true);
     }
     cell.with_work_of_run()
 }
@@ -205,9 +181,10 @@ impl Cells {
         Some(&self.searched(column)?.cell)
     }
 
-    /// Returns the answers of those columns that have one, in their order.
-    pub(super) fn shown(&self, columns: &[FixColumn]) -> Vec<(FixColumn, Shown)> {
-        columns.iter().filter_map(|column| Some((*column, self.searched(*column)?.shown.clone()?))).collect()
+    /// Returns the cells of those columns that have had a run, in their order.
+    pub(super) fn with_runs(&self, columns: &[FixColumn]) -> Vec<(FixColumn, &FixCell)> {
+        let cells = columns.iter().filter_map(|column| Some((*column, self.get(*column)?)));
+        cells.filter(|(_, cell)| cell.judged.is_some()).collect()
     }
 
     /// Returns the cell of a column with all that is known about it, or `None` until that is complete.
@@ -223,7 +200,7 @@ impl Cells {
         if columns.merged == Some(column) {
             let own = match self.get(FixColumn::OwnFault) {
                 Some(own) => own,
-                None if cell.result == CellResult::Fails => &cell.clone(),
+                None if cell.fails() => &cell.clone(),
                 None => return None,
             };
             // The scenario's own fault tells more than another one of its kind.
@@ -240,7 +217,7 @@ impl Cells {
             self.get(column).into_iter().chain(&others).filter_map(|cell| cell.covered.as_ref()),
         );
         let is_unknown = self.get(column).into_iter().chain(&others).any(|cell| cell.mark() == Mark::Unknown);
-        let badness = |cell: &FixCell| (cell.result, cell.mark());
+        let badness = |cell: &FixCell| (cell.severity(), cell.mark());
         let mut cell = others
             .into_iter()
             .fold(cell, |worst, other| if badness(&other) > badness(&worst) { other } else { worst });
@@ -251,16 +228,11 @@ impl Cells {
         // The first row's own fault is not varied, and a fix that makes those runs worse is not listed.
         if fix.is_some() && column != FixColumn::OwnFault {
             let before = as_it_is.cell(column, columns, None, as_it_is)?;
-            let has_worse_failure = before.result == CellResult::Fails && cell.failure < before.failure;
+            let has_worse_failure = before.fails() && cell.failure < before.failure;
             cell.has_new_mark =
                 before.mark() == Mark::NoneFound && !matches!(cell.mark(), Mark::NoneFound | Mark::Unknown);
-            cell.is_new = match cell.result {
-                CellResult::Fails => {
-                    matches!(before.result, CellResult::Holds | CellResult::AtRisk) || has_worse_failure
-                }
-                CellResult::AtRisk => before.result == CellResult::Holds,
-                CellResult::Holds | CellResult::Unknown | CellResult::Reduced => false,
-            };
+            cell.is_new = (cell.fails() && (before.holds() || before.is_at_risk() || has_worse_failure))
+                || (cell.is_at_risk() && before.holds());
         }
         Some(cell)
     }
@@ -270,7 +242,7 @@ impl Cells {
         let grade = |cells: &Self, column, fix| {
             let cell =
                 cells.cell(column, columns, fix, as_it_is).filter(|cell| cell.mark() != Mark::Unknown)?;
-            Some((cell.mark(), cell.result, cell.work.map(|work| work.mark())))
+            Some((cell.mark(), cell.severity(), cell.work.map(|work| work.mark())))
         };
         let is_better = |column: &FixColumn| {
             let grades = grade(self, *column, Some(fix)).zip(grade(as_it_is, *column, None));
@@ -305,7 +277,7 @@ impl Cells {
             fix.remedies.iter().any(|remedy| remedy.kind.role() == document::remedies::Role::Protection);
         kept.extend(undone.filter(|_| is_check));
         // Samples of the varied values can be few. They make a claim only if the sweep of those faults agrees.
-        if self.get(FixColumn::OwnFault).is_none_or(|swept| swept.result != CellResult::Holds) {
+        if self.get(FixColumn::OwnFault).is_none_or(|swept| !swept.holds()) {
             fix.claims.retain(|claim| !matches!(claim.basis, Basis::Sampled(_)));
         }
         for cell in &cells {
@@ -314,7 +286,7 @@ impl Cells {
                     run.origin = Origin::New;
                 }
                 fix.still_breaks.push(run);
-            } else if cell.result == CellResult::Holds {
+            } else if cell.holds() {
                 fix.claims.extend(cell.claims.iter().cloned());
             }
             if cell.failure == Failure::Damage {
@@ -326,7 +298,7 @@ impl Cells {
                 fix.still_breaks.push(run);
             }
         }
-        if fix.is_defeated() || cells.iter().all(|cell| cell.result != CellResult::Unknown) {
+        if fix.is_defeated() || cells.iter().all(|cell| cell.result != Mark::Unknown) {
             let others = columns
                 .all
                 .iter()

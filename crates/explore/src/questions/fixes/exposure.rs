@@ -5,9 +5,9 @@ use document::ValueChange;
 use super::goal::Subject;
 use super::variations::Range;
 use super::{Failure, FixColumn, Origin};
+use crate::kit::cell::FixCell;
 use crate::kit::deviation::Deviation;
-use crate::kit::mark::Mark;
-use crate::questions::locks::Shown;
+use crate::questions::system::System;
 
 /// A run that fails with other faults than those of the document.
 #[derive(Clone, Debug)]
@@ -24,15 +24,19 @@ pub(super) struct Exposure {
 impl Exposure {
     /// Returns the run of the first cell with damage that a lock or a fence could prevent, and its column. One in which no
     /// write is repeated comes first, because remedies for the repeat would distract from those for the fault.
-    pub(super) fn of_damage(subject: &Subject, row: &[(FixColumn, Shown)]) -> Option<(FixColumn, Self)> {
-        let damaged = row.iter().filter(|(_, shown)| shown.mark == Mark::Damage && !shown.is_own_retry);
-        let (column, shown) =
-            damaged.min_by_key(|(_, shown)| shown.added.as_ref().is_some_and(|hit| hit.has_repeat))?;
-        let mut exposure = Self::of(shown, Failure::Damage);
-        if let Some(changes) = shown.without_fault.clone() {
+    pub(super) fn of_damage(
+        subject: &Subject,
+        system: &System,
+        row: &[(FixColumn, &FixCell)],
+    ) -> Option<(FixColumn, Self)> {
+        let damaged = row.iter().filter(|(_, cell)| cell.fails() && !cell.is_own_retry());
+        let (column, cell) =
+            damaged.min_by_key(|(_, cell)| cell.added.as_ref().is_some_and(|hit| hit.has_repeat))?;
+        let mut exposure = Self::of(cell, Failure::Damage)?;
+        if let Some(changes) = system.unsafe_without_fault(cell) {
             exposure = Self { deviation: Deviation::NoFault, changes, has_fault: false, ..exposure };
-        } else if let Some(hit) = &shown.added
-            && !shown.has_added_rival
+        } else if let Some(hit) = &cell.added
+            && !system.has_added_rival()
             && (hit.fault.on.len() == 1 || !hit.fault.other_side.is_empty())
             && let Some(range) = Range::of_added(subject, &hit.fault, hit.at)
         {
@@ -43,19 +47,18 @@ impl Exposure {
     }
 
     /// Returns the run of the worst other cell that a remedy could repair, and its column. The usual faults come first.
-    pub(super) fn of_other_failure(row: &[(FixColumn, Shown)]) -> Option<(FixColumn, Self)> {
-        let failing = row.iter().filter_map(|(column, shown)| {
-            let failure = shown.mark.failure().filter(|failure| failure.occurs_in(&shown.judged))?;
-            Some((*column, shown, failure))
+    pub(super) fn of_other_failure(row: &[(FixColumn, &FixCell)]) -> Option<(FixColumn, Self)> {
+        let failing = row.iter().filter_map(|(column, cell)| {
+            let failure = cell.least_mark.failure()?;
+            failure.occurs_in(&cell.judged?).then_some((*column, cell, failure))
         });
-        let (column, shown, failure) =
-            failing.min_by_key(|(_, shown, failure)| (shown.is_unusual, *failure))?;
-        Some((column, Self::of(shown, failure)))
+        let (column, cell, failure) = failing.min_by_key(|(_, cell, failure)| (cell.is_unusual, *failure))?;
+        Some((column, Self::of(cell, failure)?))
     }
 
-    fn of(shown: &Shown, failure: Failure) -> Self {
-        let (deviation, changes) = (shown.deviation.clone(), shown.changes.clone());
-        let origin = if shown.is_own_retry { Origin::RepeatedWrite } else { Origin::Remains };
-        Self { failure, origin, deviation, changes, has_fault: true, range: None }
+    fn of(cell: &FixCell, failure: Failure) -> Option<Self> {
+        let (deviation, changes) = (cell.deviation.clone(), cell.changes.clone()?);
+        let origin = if cell.is_own_retry() { Origin::RepeatedWrite } else { Origin::Remains };
+        Some(Self { failure, origin, deviation, changes, has_fault: true, range: None })
     }
 }

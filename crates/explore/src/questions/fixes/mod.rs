@@ -34,13 +34,12 @@ mod purpose;
 mod remark;
 mod rows;
 mod search;
-pub(crate) mod system;
 mod table;
 mod tuned;
 mod variations;
 
 use document::lint::Rule;
-use document::model::{Fault, Scenario};
+use document::model::Scenario;
 use document::product::{Evidence, Snippet};
 use document::remedies::{Remedy, RemedyKind, Sort};
 use document::{Document, Problem, ValueChange};
@@ -50,12 +49,13 @@ use scenario::Judged;
 pub use self::purpose::Purpose;
 pub(crate) use self::remark::{Harmless, Remark};
 pub use self::search::FixSearch;
-pub use self::table::{CellResult, FixCell, FixColumn, FixTable, FixTableRow};
+pub use self::table::{FixTable, FixTableRow};
 pub(crate) use self::variations::Examined;
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
-use crate::kit::deviation::Deviation;
+use crate::kit::failed_run::{FailedRun, Origin};
 use crate::kit::outcome::Failure;
 use crate::questions::safety::Safety;
+use crate::questions::system::FixColumn;
 
 /// Failures of a scenario, and the changes that repair them.
 #[derive(Clone, PartialEq, Debug)]
@@ -285,53 +285,6 @@ pub struct Cost {
     pub renewals_per_second: f64,
     /// Number of renewals per second while a worker holds the lock. 0 if the work ends before the first one.
     pub renewals_per_held_second: f64,
-}
-
-/// A run that went wrong.
-#[derive(Clone, PartialEq, Debug)]
-pub struct FailedRun {
-    pub failure: Failure,
-    pub(crate) deviation: Deviation,
-    /// Changes of the document that give this run.
-    pub changes: Vec<ValueChange>,
-    pub judged: Judged,
-    /// A fault, and a shorter length with which this run does not have the failure.
-    pub tolerated: Option<(Fault, Span)>,
-    pub origin: Origin,
-    /// Claim whose witness this run is: the limit of a fault, or an example.
-    pub claim: Claim,
-}
-
-/// Reason for which a run fails.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Origin {
-    /// The fix creates the failure.
-    New,
-    /// The scenario has the failure without a fix, too.
-    Remains,
-    /// A worker gets no answer in time, and sends its own write again.
-    RepeatedWrite,
-}
-
-impl FailedRun {
-    fn example(
-        failure: Failure,
-        deviation: Deviation,
-        changes: Vec<ValueChange>,
-        judged: Judged,
-        origin: Origin,
-    ) -> Self {
-        let claim = Claim::example(failure, changes.clone());
-        Self { failure, deviation, changes, judged, tolerated: None, origin, claim }
-    }
-
-    pub(crate) const fn is_as_written(&self) -> bool {
-        matches!(self.deviation, Deviation::AsWritten)
-    }
-
-    const fn varies_own_fault(&self) -> bool {
-        matches!(self.claim.scope.varied, Varied::OwnFault { .. })
-    }
 }
 
 /// Difference between two shares that can be an error of the sampling.

@@ -10,15 +10,15 @@ use kernel::Span;
 use scenario::{Judged, Trial};
 
 use super::goal::Goal;
-use super::system::at_other_starts;
-use super::table::{CellResult, FixCell};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::catalogue::{Lengths, outlasting};
+use crate::kit::cell::{FixCell, Reach};
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::covered::Covered;
 use crate::kit::deviation::Deviation;
 use crate::kit::lab::Lab;
+use crate::kit::mark::Mark;
 use crate::kit::new_fault::Form;
 use crate::kit::remedy_set::has_searched_duration;
 use crate::kit::sweep::{Budget, Hit, Query, Record, SHORTEST, Sizes, Survey, lengths_between_moments};
@@ -26,6 +26,7 @@ use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed, scenario_with};
 use crate::kit::violation::Sought;
 use crate::questions::locks::OwnLock;
+use crate::questions::system::at_other_starts;
 
 impl Fix {
     /// Returns true if the fix only outlasts faults up to some length.
@@ -115,8 +116,8 @@ impl<'a> Repaired<'a> {
             Some(other_start) => FixCell::of_failed(other_start.clone()),
             None => self.with_larger_faults(lab, &faults).await.unwrap_or_else(|| this_run.clone()),
         };
-        if !is_known {
-            cell.result = cell.result.max(CellResult::Unknown);
+        if !is_known && cell.holds() {
+            cell.result = Mark::Unknown;
         }
         FixCell { covered: Covered::together(&covered), ..cell }
     }
@@ -134,7 +135,7 @@ impl<'a> Repaired<'a> {
         lab.lift_budget();
         let judged = lab.settle(scenario_with(&self.document, &changes)).await;
         let larger = judged.map(|judged| self.cell_of(resized(&faults, true), &changes, judged));
-        if larger.as_ref().is_some_and(|cell| cell.result != CellResult::Fails) {
+        if larger.as_ref().is_some_and(|cell| !cell.fails()) {
             return self.ending_together(lab, &faults, &changes).await.or(larger);
         }
         larger
@@ -178,7 +179,7 @@ impl<'a> Repaired<'a> {
             for (deviation, changes) in cases {
                 let judged = lab.settle(scenario_with(&self.document, &changes)).await;
                 let cell = judged.map(|judged| self.cell_of(deviation, &changes, judged));
-                if cell.as_ref().is_some_and(|cell| cell.result == CellResult::Fails) {
+                if cell.as_ref().is_some_and(FixCell::fails) {
                     return cell;
                 }
             }
@@ -250,14 +251,6 @@ impl<'a> Repaired<'a> {
         }
         None
     }
-}
-
-/// The longest length of the scenario's own fault with which no start fails.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Reach {
-    pub(super) length: Span,
-    /// A round length below it, which also holds for such a fault of any worker.
-    pub(super) round: Span,
 }
 
 fn resized(faults: &[&Fault], is_larger: bool) -> Deviation {

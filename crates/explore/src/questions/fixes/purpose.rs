@@ -6,7 +6,6 @@ use scenario::{Data, Judged};
 
 use super::order::FIRST;
 use super::{FailedRun, Fix, Fixes};
-use crate::kit::claim::{AddedFault, Varied};
 use crate::kit::outcome::Failure;
 
 /// The question that a fix answers.
@@ -46,12 +45,6 @@ impl Fix {
     /// Returns true if the fix only corrects what the system has, such as a reservation.
     pub(super) fn only_corrects(&self) -> bool {
         self.remedies.iter().all(|remedy| remedy.kind.role() == Role::Correction)
-    }
-}
-
-impl FailedRun {
-    pub(super) fn pauses_worker(&self) -> bool {
-        self.claim.scope.varied == Varied::Added(AddedFault::Pause)
     }
 }
 

@@ -2,11 +2,11 @@
 
 use super::FixColumn;
 use super::goal::Subject;
+use crate::kit::cell::FixCell;
 use crate::kit::covered::Covered;
 use crate::kit::new_fault::NewFault;
 use crate::kit::own_retry::OwnRetry;
 use crate::kit::violation::Harm;
-use crate::questions::locks::Shown;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Remark {
@@ -29,11 +29,11 @@ pub(crate) struct Harmless {
 
 impl Remark {
     /// `row` is the first one of the table, or empty if one of its runs is repaired.
-    pub(super) fn harmless(subject: &Subject, row: &[(FixColumn, Shown)]) -> Self {
-        let runs = || row.iter().filter_map(|(_, shown)| shown.added.as_ref());
+    pub(super) fn harmless(subject: &Subject, row: &[(FixColumn, &FixCell)]) -> Self {
+        let runs = || row.iter().filter_map(|(_, cell)| cell.added.as_ref());
         Self::Harmless(Box::new(Harmless {
             is_by_design: subject.is_by_design,
-            covered: Covered::together(row.iter().map(|(_, shown)| &shown.covered)),
+            covered: Covered::together(row.iter().filter_map(|(_, cell)| cell.covered.as_ref())),
             own_retry: runs().find(|hit| hit.only_repeats_write()).map(OwnRetry::of),
             lost_grant: runs().find(|hit| hit.harm == Harm::LostGrant).map(|hit| hit.fault.clone()),
         }))

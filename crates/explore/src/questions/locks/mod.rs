@@ -18,7 +18,7 @@ use document::{Document, Problem, Problems};
 use kernel::Span;
 
 pub use self::cell::Cell;
-pub(crate) use self::damage::{OwnLock, Shown};
+pub(crate) use self::damage::OwnLock;
 pub use self::fault::LockFault;
 pub(crate) use self::job::Adjustment;
 pub use self::report::LockReport;

@@ -6,15 +6,16 @@ use kernel::{SimTime, Span};
 use scenario::Trial;
 
 use crate::kit::added_fault::HarmfulFault;
+use crate::kit::cell::FixCell;
 use crate::kit::shown_run::lasting_until;
 use crate::kit::sweep::calm;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::changed;
 use crate::questions::counterexample::rounded_up;
-use crate::questions::fixes::FixColumn;
-use crate::questions::locks::{LockFault, Shown};
+use crate::questions::locks::LockFault;
 use crate::questions::safety::Safety;
 use crate::questions::safety_example::SafetyExample;
+use crate::questions::system::{FixColumn, System};
 
 /// A changed document whose plain run violates safety.
 #[derive(Clone, Debug)]
@@ -60,13 +61,14 @@ impl BreakingRun {
     }
 
     /// Returns the run of a cell, which lasts until it has settled.
-    pub(super) fn of_cell(document: &Document, cell: &Shown) -> Option<Self> {
+    pub(super) fn of_cell(system: &System, cell: &FixCell) -> Option<Self> {
+        let (document, judged) = (&system.document, cell.judged?);
         let own = document.scenario().ok()?;
-        if let Some(without_fault) = cell.without_fault.clone() {
+        if let Some(without_fault) = system.unsafe_without_fault(cell) {
             return Self::with_one_fault_at_most(damaged(&calm(document), without_fault)?);
         }
-        let end = cell.judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
-        let run = changed(document, &[cell.changes.clone(), lasting_until(&own, end, false)].concat())?;
+        let end = judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
+        let run = changed(document, &[cell.changes.clone()?, lasting_until(&own, end, false)].concat())?;
         if cell.added.is_some() {
             return Self::with_one_fault_at_most(run);
         }
@@ -76,7 +78,7 @@ impl BreakingRun {
             At::After(_) => None,
         });
         let difference = moved.unwrap_or(Difference::Duration);
-        Some(Self { document: run, difference, is_unsafe: cell.judged.assessment.is_unsafe })
+        Some(Self { document: run, difference, is_unsafe: judged.assessment.is_unsafe })
     }
 
     pub(super) fn longer(document: &Document) -> Option<Self> {

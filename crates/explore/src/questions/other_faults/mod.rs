@@ -5,7 +5,7 @@
 
 mod breaking_run;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use document::model::Scenario;
 use document::{Document, Problems};
@@ -14,16 +14,15 @@ use serde_json::{Value, json};
 
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
+use crate::kit::cell::FixCell;
 use crate::kit::covered::Covered;
-use crate::kit::lab::{Lab, Shared, Task};
+use crate::kit::lab::{Lab, Task};
 use crate::kit::mark::Mark;
-use crate::kit::search::Search as _;
-use crate::kit::search::Work;
+use crate::kit::search::{Search as _, Work};
 use crate::kit::strip::forget_snapshots;
 use crate::kit::violation::{Sought, Violation};
-use crate::questions::fixes::{FixColumn, system};
-use crate::questions::locks::{OwnLock, Shown};
 use crate::questions::safety::{Safety, SafetySearch};
+use crate::questions::system::{self, FixColumn, System};
 
 /// Simulation steps of the search for the shortest pause.
 const SAFETY_STEPS: u64 = 50_000_000;
@@ -39,13 +38,14 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    fn of(column: FixColumn, cell: Option<&Shown>) -> Self {
-        let repeats_write = cell.is_some_and(|cell| cell.is_own_retry);
-        let mark = if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, |cell| cell.mark) };
+    fn of(column: FixColumn, cell: Option<&FixCell>) -> Self {
+        let repeats_write = cell.is_some_and(FixCell::is_own_retry);
+        let mark =
+            if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, |cell| cell.least_mark) };
         Self {
             worst: (mark, column),
             repeats_write,
-            covered: cell.map(|cell| cell.covered.clone()).unwrap_or_default(),
+            covered: cell.and_then(|cell| cell.covered.clone()).unwrap_or_default(),
         }
     }
 
@@ -62,24 +62,28 @@ impl Summary {
 /// Search for a [`BreakingRun`], which can be interrupted at any time.
 #[derive(Debug)]
 pub struct OtherFaultSearch {
-    document: Document,
     pub(crate) scenario: Scenario,
-    /// A copy of `shared` after the latest run.
-    pub(crate) findings: Findings,
-    shared: Shared<Findings>,
+    findings: Arc<Findings>,
     task: Task,
 }
 
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Findings {
-    safety: Option<Safety>,
+/// The search writes each of them once.
+#[derive(Debug, Default)]
+struct Findings {
+    safety: OnceLock<Safety>,
     /// The cells that do not depend on the document's faults.
-    singles: Option<Summary>,
+    singles: OnceLock<Summary>,
     /// All cells.
-    pub(crate) row: Option<Summary>,
-    found: Option<(FixColumn, BreakingRun)>,
-    /// Verdict of that run, if it shows no flaw of the lock, but only a holder that repeats its own write.
-    pub(crate) retry: Option<Verdict>,
+    row: OnceLock<Summary>,
+    found: OnceLock<Found>,
+}
+
+#[derive(Debug)]
+struct Found {
+    column: FixColumn,
+    run: BreakingRun,
+    /// See [`OtherFaultSearch::retry`].
+    retry: Option<Verdict>,
 }
 
 impl OtherFaultSearch {
@@ -88,31 +92,28 @@ impl OtherFaultSearch {
     /// # Errors
     /// If the document is invalid.
     pub fn new(document: &Document) -> Result<Self, Problems> {
-        Ok(Self::start(document.clone(), document.scenario()?, Findings::default()))
-    }
-
-    fn start(document: Document, scenario: Scenario, findings: Findings) -> Self {
-        let (shared, columns) = (Shared::new(findings.clone()), system::columns(&scenario));
-        let task = Task::new(Work::ANY, |lab| search(lab, document.clone(), columns, shared.clone()));
-        Self { document, scenario, findings, shared, task }
+        let (scenario, findings) = (document.scenario()?, Arc::default());
+        let (system, columns) = (Arc::new(System::new(document.clone())), system::columns(&scenario));
+        let task = Task::new(Work::ANY, |lab| search(lab, system, columns, Arc::clone(&findings)));
+        Ok(Self { scenario, findings, task })
     }
 
     /// Returns the results that do not depend on the document's faults, as JSON.
     pub fn save(&self) -> Value {
-        let singles = self.findings.singles.as_ref().map(
-            |Summary { worst: (mark, column), repeats_write, covered }| {
+        let singles =
+            self.findings.singles.get().map(|Summary { worst: (mark, column), repeats_write, covered }| {
                 json!({
                     "mark": Mark::ALL.iter().position(|one| one == mark),
                     "column": system::columns(&self.scenario).iter().position(|one| one == column),
                     "repeats_write": repeats_write,
                     "coverage": covered.save(),
                 })
-            },
-        );
-        json!([self.findings.safety.as_ref().map(Safety::save), singles])
+            });
+        json!([self.findings.safety.get().map(Safety::save), singles])
     }
 
-    /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
+    /// Lets a search that has not begun skip the work that one for a document with the same [subject](SafetySearch::subject) has
+    /// [saved](Self::save).
     #[must_use]
     pub fn resuming(self, saved: &Value) -> Self {
         let singles = || {
@@ -124,9 +125,13 @@ impl OtherFaultSearch {
                 covered: Covered::restore(&saved[1]["coverage"])?,
             })
         };
-        let findings =
-            Findings { safety: Safety::restore(&saved[0]), singles: singles(), ..Findings::default() };
-        Self::start(self.document, self.scenario, findings)
+        if let Some(safety) = Safety::restore(&saved[0]) {
+            self.findings.safety.get_or_init(|| safety);
+        }
+        if let Some(singles) = singles() {
+            self.findings.singles.get_or_init(|| singles);
+        }
+        self
     }
 
     /// Runs about `runs` simulations. Returns true if the search is over.
@@ -136,7 +141,6 @@ impl OtherFaultSearch {
                 break;
             }
             self.task.advance(1);
-            self.findings = self.shared.get();
         }
         if self.is_over() {
             self.task.cancel();
@@ -146,20 +150,30 @@ impl OtherFaultSearch {
     }
 
     pub fn is_over(&self) -> bool {
-        self.findings.found.is_some() || self.task.is_over()
+        self.found().is_some() || self.task.is_over()
     }
 
     pub fn found(&self) -> Option<&BreakingRun> {
-        self.findings.found.as_ref().map(|(_, run)| run)
+        Some(&self.findings.found.get()?.run)
+    }
+
+    /// Returns the verdict of that run, if it shows no flaw of the lock, but only a holder that repeats its own write.
+    pub(crate) fn retry(&self) -> Option<Verdict> {
+        self.findings.found.get()?.retry
+    }
+
+    /// Returns the summary of all cells, if none of them has a breaking run.
+    pub(crate) fn row(&self) -> Option<&Summary> {
+        self.findings.row.get()
     }
 
     /// Returns the cell of the table of remedies that the [summary](Self::summary) is about: its column in the first row, and
     /// its mark. Returns `None` until the search is over, and if none was found in any cell.
     pub fn cell(&self) -> Option<(FixColumn, Mark)> {
-        if let Some((column, run)) = &self.findings.found {
+        if let Some(Found { column, run, .. }) = self.findings.found.get() {
             return Some((*column, if run.is_unsafe { Mark::Damage } else { Mark::GrantedTwice }));
         }
-        let Summary { worst: (mark, column), repeats_write, .. } = *self.findings.row.as_ref()?;
+        let Summary { worst: (mark, column), repeats_write, .. } = *self.row()?;
         if repeats_write {
             return Some((FixColumn::OwnRetry, Mark::Damage));
         }
@@ -168,89 +182,76 @@ impl OtherFaultSearch {
 
     /// Returns the result for pauses and partitions of a worker, which is the first that the search has.
     pub fn safety(&self) -> &Safety {
-        self.findings.safety.as_ref().unwrap_or(&Safety::Unknown)
+        self.findings.safety.get().unwrap_or(&Safety::Unknown)
     }
 
     /// Returns true if the search has tried each of its faults, and has judged runs without finding a violation.
     pub fn has_found_none(&self) -> bool {
         let is_warned = matches!(self.safety(), Safety::Exposed { .. } | Safety::Damaged);
         let has_tried_all = self
-            .findings
-            .row
-            .as_ref()
+            .row()
             .is_some_and(|row| !matches!(row.worst.0, Mark::Unknown | Mark::NotDone | Mark::Damage));
-        self.findings.found.is_none() && has_tried_all && !is_warned
+        self.found().is_none() && has_tried_all && !is_warned
     }
 }
 
 /// Searches what `findings` lack. The caller ends it as soon as they have a run.
-async fn search(lab: Lab, document: Document, mut columns: Vec<FixColumn>, findings: Shared<Findings>) {
-    if findings.lock().safety.is_none()
-        && let Ok(mut search) = SafetySearch::new(&document, SAFETY_STEPS)
+async fn search(lab: Lab, system: Arc<System>, mut columns: Vec<FixColumn>, findings: Arc<Findings>) {
+    let document = &system.document;
+    if findings.safety.get().is_none()
+        && let Ok(mut search) = SafetySearch::new(document, SAFETY_STEPS)
     {
-        while !search.advance(1) {
-            lab.turn().await;
-        }
-        findings.lock().safety = Some(search.result());
+        lab.finish(&mut search).await;
+        findings.safety.get_or_init(|| search.result());
     }
-    let safety = findings.get().safety.unwrap_or(Safety::Unknown);
-    let longer = || Some((FixColumn::ThisRun, BreakingRun::longer(&document)?));
-    if let Some(found) = BreakingRun::of_safety(&document, &safety).or_else(longer) {
-        return note(&findings, found);
+    let of_safety = findings.safety.get().and_then(|safety| BreakingRun::of_safety(document, safety));
+    let longer = || Some((FixColumn::ThisRun, BreakingRun::longer(document)?));
+    if let Some((column, run)) = of_safety.or_else(longer) {
+        return findings.note(column, run);
     }
-    let mut lock = None;
-    if findings.lock().singles.is_some() {
+    if findings.singles.get().is_some() {
         columns.retain(|column| *column == FixColumn::OtherStarts);
-    } else {
-        lock = OwnLock::of(&document);
     }
-    let (subject, mut parts) = (Arc::new((document, lock)), Vec::new());
+    let mut parts = Vec::new();
     for column in columns {
-        let (subject, findings) = (Arc::clone(&subject), findings.clone());
+        let (system, findings) = (Arc::clone(&system), Arc::clone(&findings));
         parts.push(lab.part(0, Work::ANY, move |lab| async move {
-            let (document, lock) = &*subject;
-            let cell = system::search(&lab, document, lock.as_ref(), column, None).await;
-            let damage = cell.as_ref().filter(|cell| cell.mark == Mark::Damage && !cell.is_own_retry);
-            if let Some(run) = damage.and_then(|cell| BreakingRun::of_cell(document, cell)) {
-                note(&findings, (column, run));
+            let cell = system.cell(&lab, column).await;
+            let damage = cell.as_ref().filter(|cell| cell.fails() && !cell.is_own_retry());
+            if let Some(run) = damage.and_then(|cell| BreakingRun::of_cell(&system, cell)) {
+                findings.note(column, run);
             }
             (column, cell)
         }));
     }
-    sum_up(&subject.0, &lab.all(parts).await, &findings);
+    findings.sum_up(&system, &lab.all(parts).await);
 }
 
-/// Keeps the first run that is found.
-fn note(findings: &Shared<Findings>, found: (FixColumn, BreakingRun)) {
-    let (retry, mut findings) = (only_retry(&found.1.document), findings.lock());
-    if findings.found.is_none() {
-        (findings.found, findings.retry) = (Some(found), retry);
+impl Findings {
+    /// Keeps the first run that is found. Takes one simulation.
+    fn note(&self, column: FixColumn, run: BreakingRun) {
+        let settled = run.document.scenario().ok().map(|scenario| Sought::AnyViolation.settle(&scenario));
+        let retry = settled.filter(|(_, violation)| *violation == Some(Violation::RepeatedWrite));
+        self.found.get_or_init(|| Found { column, run, retry: retry.map(|(judged, _)| judged.verdict) });
     }
-}
 
-/// Takes the results of all cells. Without damage, a lost grant is the violation that was sought.
-fn sum_up(document: &Document, cells: &[(FixColumn, Option<Shown>)], findings: &Shared<Findings>) {
-    let lost_grant = |(column, cell): &(FixColumn, Option<Shown>)| {
-        let cell = cell.as_ref().filter(|cell| cell.judged.verdict.lost_acks > 0 && !cell.is_own_retry)?;
-        Some((*column, BreakingRun::of_cell(document, cell)?))
-    };
-    if let Some(found) = cells.iter().find_map(lost_grant) {
-        return note(findings, found);
+    /// Takes the results of all cells. Without damage, a lost grant is the violation that was sought.
+    fn sum_up(&self, system: &System, cells: &[(FixColumn, Option<FixCell>)]) {
+        let lost_grant = |(column, cell): &(FixColumn, Option<FixCell>)| {
+            let cell = cell.as_ref().filter(|cell| cell.loses_grant() && !cell.is_own_retry())?;
+            Some((*column, BreakingRun::of_cell(system, cell)?))
+        };
+        if let Some((column, run)) = cells.iter().find_map(lost_grant) {
+            self.note(column, run);
+        }
+        let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
+            .iter()
+            .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
+            .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
+        let singles = self.singles.get().cloned().into_iter().chain(singles).reduce(Summary::join);
+        if let Some(singles) = singles.filter(|_| self.found.get().is_none()) {
+            let singles = self.singles.get_or_init(|| singles).clone();
+            self.row.get_or_init(|| own.into_iter().fold(singles, Summary::join));
+        }
     }
-    let mut findings = findings.lock();
-    if findings.found.is_some() {
-        return;
-    }
-    let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
-        .iter()
-        .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
-        .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
-    findings.singles = findings.singles.take().into_iter().chain(singles).reduce(Summary::join);
-    findings.row = findings.singles.clone().into_iter().chain(own).reduce(Summary::join);
-}
-
-/// Returns the verdict of a run if all its damage comes from a holder that sends its own write again. Takes one simulation.
-fn only_retry(run: &Document) -> Option<Verdict> {
-    let (judged, violation) = Sought::AnyViolation.settle(&run.scenario().ok()?);
-    (violation == Some(Violation::RepeatedWrite)).then_some(judged.verdict)
 }

@@ -16,6 +16,7 @@ use crate::questions::fixes::rows::Rows;
 use crate::questions::fixes::tuned::is_outage;
 use crate::questions::fixes::variations::{examined, harm};
 use crate::questions::fixes::{Failure, Fix, FixColumn, FixTable, FixTableRow, Fixes, Remark};
+use crate::questions::system::System;
 
 #[derive(Clone, Debug)]
 pub(super) struct Findings {
@@ -159,7 +160,10 @@ impl Findings {
             own_kind: own_fault.map(Fault::kind),
             own_faults: columns.own_faults.len(),
             protects_first: self.protects_first(),
-            has_added_rival: shown.iter().any(|cells| cells.has_added_rival()),
+            has_added_rival: shown
+                .iter()
+                .filter_map(|cells| cells.system.as_ref())
+                .any(System::has_added_rival),
             scenarios: shown.iter().filter_map(|cells| cells.scenario()).collect(),
             columns: columns.all,
         }

@@ -10,7 +10,8 @@ use crate::kit::mark::Mark;
 use crate::questions::fixes::cost::cost;
 use crate::questions::fixes::exposure::Exposure;
 use crate::questions::fixes::goal::{Subject, calm_run, endless_wait, exposed, failures, goal};
-use crate::questions::fixes::{Failure, FixColumn, Remark, system};
+use crate::questions::fixes::{Failure, Remark};
+use crate::questions::system::{self, FixColumn};
 
 /// Number of runs that the search for a harmful fault takes whatever its budget.
 const EXPOSURE_RUNS_MIN: u64 = 10;
@@ -102,9 +103,9 @@ impl Stages {
         let parts = columns.iter().map(|column| self.cell(&cells, *column, budget)).collect();
         self.all(parts, 0.25).await;
 
-        let (found, mut row) = (&mut self.found, cells.shown(&columns));
+        let (found, mut row) = (&mut self.found, cells.with_runs(&columns));
         let subject = Arc::make_mut(&mut found.subject);
-        let damage = Exposure::of_damage(subject, &row);
+        let damage = cells.system.as_ref().and_then(|system| Exposure::of_damage(subject, system, &row));
         let has_harmful_fault = damage.as_ref().is_some_and(|(_, exposure)| exposure.has_fault);
         subject.is_by_design =
             has_harmful_fault && !subject.scenario.store.is_empty() && subject.has_only_takeovers();
@@ -120,7 +121,7 @@ impl Stages {
             row.clear();
         } else {
             found.is_cut_short |=
-                row.len() < columns.len() || row.iter().any(|(_, shown)| shown.mark == Mark::Unknown);
+                row.len() < columns.len() || row.iter().any(|(_, cell)| cell.least_mark == Mark::Unknown);
         }
         found.remark = Some(Remark::harmless(subject, &row));
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {

@@ -6,7 +6,7 @@ use crate::questions::fixes::candidate::{Attempt, Candidate, Tried};
 use crate::questions::fixes::cells::{PAUSE, this_run};
 use crate::questions::fixes::outage::blocked_run;
 use crate::questions::fixes::variations::varied;
-use crate::questions::fixes::{CellResult, FailedRun, Fix, FixColumn, Purpose, choice};
+use crate::questions::fixes::{FailedRun, Fix, FixColumn, Purpose, choice};
 
 /// Maximum number of candidates that are tried at once.
 const CANDIDATES_MAX: u64 = 32;
@@ -126,7 +126,7 @@ impl Stages {
             results.push((index, result.clone()));
             parts.push(self.part(1 + index, budget, move |lab: Lab| async move {
                 let blocked = blocked_run(&lab, &subject, &fix).await;
-                let holds = this_run(&lab, &first, Some(&fix)).await.result == CellResult::Holds;
+                let holds = this_run(&lab, &first, Some(&fix)).await.holds();
                 let mut fix = varied(&lab, &subject, failure, holds.then_some(first.run.failure), &fix).await;
                 fix.still_breaks.extend(blocked);
                 result.set(Some(fix));

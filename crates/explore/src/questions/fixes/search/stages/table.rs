@@ -38,7 +38,9 @@ impl Stages {
         self.part(0, self.cell_budget(), |lab| {
             let (whole_cell, cells) = (self.search_of(cells, PAUSE, lab.clone()), Arc::clone(cells));
             async move {
-                if cells.fails_with_paused_worker(&lab).await {
+                if let Some(system) = &cells.system
+                    && system.fails_with_paused_worker(&lab).await
+                {
                     whole_cell.await;
                 }
                 lab.count_beside_budget();
