@@ -40,6 +40,15 @@ impl Work {
         Self { runs: self.runs.saturating_add(other.runs), steps: self.steps.saturating_add(other.steps) }
     }
 
+    pub(crate) const fn minus(self, other: Self) -> Self {
+        Self { runs: self.runs.saturating_sub(other.runs), steps: self.steps.saturating_sub(other.steps) }
+    }
+
+    /// Returns the used part of a budget, from 0 to 1.
+    pub(crate) fn share_of(self, budget: Self) -> f64 {
+        (self.runs as f64 / budget.runs as f64).max(self.steps as f64 / budget.steps as f64).min(1.0)
+    }
+
     pub(crate) const fn reaches(self, limit: Self) -> bool {
         self.runs >= limit.runs || self.steps >= limit.steps
     }

@@ -158,10 +158,10 @@ impl Attempt {
                 sentences.push(format!("{name} forgets a key after {retention}. A request that is later than that is a second charge."));
             }
         }
-        if self.other_violations > 0 {
+        if let Some(search) = self.search.as_ref().filter(|search| search.other_violations > 0) {
             sentences.push(format!(
                 "In {}, safety was violated without a second charge, for example by a lost grant or a stale write.",
-                runs(self.other_violations)
+                runs(search.other_violations)
             ));
         }
         if self.idle_after_crash > Span::ZERO {

@@ -15,12 +15,16 @@ use scenario::{Judged, Run, Simulation, Trial};
 
 pub(crate) use self::task::{Part, Shared, Task};
 use super::bisect::Bisection;
+use super::cover::Steps;
 use super::search::{Search, Work};
 use super::strip::{Interval, Strip, StripSearch, forget_snapshots, sample};
-use super::sweep::{Query, Record, Survey, Sweep};
+use super::sweep::{Hit, Query, Record, Survey, Sweep};
 
 /// Property of the runs of a strip that a search looks for.
 pub(crate) type IsSought = fn(&Interval) -> bool;
+
+/// Takes a value and the open ones. Returns whether a condition holds for it, and the values with the same result.
+type Test<'a> = dyn Fn(u64, Steps) -> Option<((bool, Steps), Work)> + Sync + 'a;
 
 /// The settings that a lab passes on to its parts.
 #[derive(Clone, Copy, Debug)]
@@ -64,6 +68,10 @@ impl Lab {
 
     pub(crate) fn spent(&self) -> Work {
         self.account.lock().spent
+    }
+
+    pub(crate) fn budget(&self) -> Work {
+        self.account.lock().budget
     }
 
     pub(crate) fn is_spent(&self) -> bool {
@@ -210,10 +218,18 @@ impl Lab {
         known: u64,
         is_sought: IsSought,
     ) -> u64 {
-        let mut bisection = Bisection::new((1, known), None);
+        let test = |step, open| {
+            let (runs, steps) = sample(document?, path, step, open);
+            Some(((is_sought(&runs), runs.steps), Work::of_run(steps)))
+        };
+        self.bisect((1, known), &test).await
+    }
+
+    /// Runs a [`Bisection`] with one simulation for each value. Without an answer, the condition counts as false for all open values.
+    pub(crate) async fn bisect(&self, range: Steps, test: &Test<'_>) -> u64 {
+        let mut bisection = Bisection::new(range, None);
         while let Some((step, open)) = bisection.next() {
-            let runs = self.sample(document, path, step, open).await;
-            bisection.note(runs.map_or((false, open), |runs| (is_sought(&runs), runs.steps)));
+            bisection.note(self.ask(|| test(step, open)).await.unwrap_or((false, open)));
         }
         bisection.first()
     }
@@ -252,10 +268,18 @@ impl Lab {
         query.budget.most.steps = query.budget.most.steps.saturating_mul(factor);
         let mut sweep = Sweep::new(survey, query);
         while !sweep.is_over() && !self.is_spent() {
-            self.turn().await;
-            self.count(sweep.next().map_or_else(Work::default, |hit| Work::of_run(hit.judged.steps)));
+            self.next_of(&mut sweep).await;
         }
         Arc::new(sweep.record)
+    }
+
+    /// Runs the next case of a sweep.
+    pub(crate) async fn next_of(&self, sweep: &mut Sweep) -> Option<Hit> {
+        self.ask(|| {
+let hit = sweep.next()?;
+let work = Work::of_run(hit.judged.steps);
+Some((hit, work))
+}).await
     }
 
     pub(crate) async fn survey(

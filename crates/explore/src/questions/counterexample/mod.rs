@@ -23,10 +23,11 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod part;
 mod plan;
 mod result;
+mod rounds;
 mod shrink;
+mod space;
 mod tally;
 
 use std::sync::Arc;
@@ -36,19 +37,20 @@ use document::{Document, FaultKey, Path, Problems};
 use kernel::Span;
 use scenario::{Data, Trial};
 
-use self::part::{Part, Space, Task};
 use self::plan::Plan;
 pub use self::result::Coverage;
 pub(crate) use self::result::Disruption;
 pub use self::result::SearchScope;
 pub use self::result::{Counterexample, SearchAnswer, SearchEnd, SearchResult};
 pub(crate) use self::shrink::rounded_up;
-use self::tally::Tally;
+use self::rounds::{Findings, Rounds};
+use self::space::Space;
 use crate::kit::catalogue::{Entry, KINDS, RESTART, Role};
+use crate::kit::lab::{Shared, Task};
 use crate::kit::new_fault::Form;
 use crate::kit::search::{STEPS_MAX, Search, Work};
 use crate::kit::sweep::{Budget, Query, Record, Survey, Sweep};
-use crate::kit::violation::{Sought, Violation};
+use crate::kit::violation::Sought;
 
 /// Limits of a search for counterexamples.
 #[derive(Clone, PartialEq, Debug)]
@@ -139,15 +141,8 @@ fn sweeps(survey: &Arc<Survey>, faults: Vec<Entry>, sought: Sought, budget: Budg
 pub struct CounterexampleSearch {
     space: Arc<Space>,
     scope: SearchScope,
-    plan: Plan,
-    /// Parts of the current round.
-    parts: Vec<Part>,
-    budget: Work,
-    /// Work of the earlier rounds.
-    spent: Work,
-    /// The runs of the earlier rounds.
-    tally: Tally,
-    end: Option<SearchEnd>,
+    found: Shared<Findings>,
+    task: Task,
 }
 
 impl CounterexampleSearch {
@@ -227,186 +222,93 @@ impl CounterexampleSearch {
         let (last_start, has_store) = (survey.scenario.duration.0, !scenario.store.is_empty());
         let sweeps = sweeps(&survey, singles, sought, of_sweeps);
         let space = Arc::new(Space { document, duration: scenario.duration.0, survey, choices, sought });
-        let without_faults =
-            Part::new(space.clone(), Task::Judge(Vec::new()), Work { runs: 1, steps: STEPS_MAX });
-        Ok(Self {
-            scope: SearchScope { kinds, lengths, last_start, faults, has_store },
-            plan: Plan::new(space.clone(), faults, sweeps),
-            space,
-            parts: vec![without_faults],
-            budget: Work { runs: budget, steps: STEPS_MAX },
-            spent: Work::default(),
-            tally: Tally::default(),
-            end: None,
-        })
+        let found = Shared::new(Findings::new(&sweeps));
+        let plan = Plan::new(Arc::clone(&space), faults, sweeps);
+        let task = Task::new(Work { runs: budget, steps: STEPS_MAX }, |lab| {
+            Rounds { lab, space: Arc::clone(&space), plan, found: found.clone() }.run()
+        });
+        Ok(Self { space, scope: SearchScope { kinds, lengths, last_start, faults, has_store }, found, task })
     }
 
     /// Ends the search when its runs have taken this number of simulation steps. Each part of the last
     /// round completes the run that it has begun.
     #[must_use]
-    pub fn with_budget(mut self, steps: u64) -> Self {
-        self.budget.steps = steps;
+    pub fn with_budget(self, steps: u64) -> Self {
+        self.task.lab.set_budget(Work { steps, ..self.task.lab.budget() });
         self
     }
 
     /// Returns the number of simulation steps of all runs so far.
     pub fn cost(&self) -> u64 {
-        self.spent_so_far().steps
-    }
-
-    fn spent_so_far(&self) -> Work {
-        self.parts.iter().fold(self.spent, |sum, part| sum.plus(part.spent))
+        self.task.spent().steps
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        for _ in 0..runs {
-            let Some(part) = self.round().into_iter().next() else { break };
-            part.advance(1);
-        }
-        self.round().is_empty()
+        self.task.advance(runs)
     }
 
     /// Returns independent parts, which can run on different threads. When they are over, the next call
     /// returns further ones. The search is over when there are none.
     pub fn round(&mut self) -> Vec<&mut dyn Search> {
-        if self.end.is_none() && self.parts.iter().all(|part| part.is_over) {
-            self.collect();
-            self.end = self.begin_round().err();
-        }
-        self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search).collect()
+        self.task.parts()
     }
 
     /// Returns the used part of the budget, from 0 to 1.
     pub fn progress(&self) -> f64 {
-        let runs = self.spent_so_far().runs;
-        let used = (runs as f64 / self.budget.runs as f64).max(self.cost() as f64 / self.budget.steps as f64);
-        if self.end.is_some() { 1.0 } else { used.min(1.0) }
+        if self.task.is_over() { 1.0 } else { self.task.spent().share_of(self.task.lab.budget()) }
     }
 
     pub(crate) fn survey(&self) -> &Survey {
         &self.space.survey
     }
 
-    /// Returns the number of runs with a violation that is not sought.
-    pub(crate) fn other_violations(&self) -> u64 {
-        self.tally.other_violations
-    }
-
     /// Returns the intermediate or final result.
     pub fn result(&self) -> SearchResult {
-        self.result_of(&self.tally_so_far())
+        self.answer().result
     }
 
     /// Returns the result with its meaning for the workers' program.
     pub fn answer(&self) -> SearchAnswer {
-        let tally = self.tally_so_far();
-        let records: Vec<&Record> = self.sweeps().map(|sweep| &sweep.record).collect();
+        let mut findings = self.found.get();
+        findings.collect(&self.space);
+        let (Findings { tally, swept, .. }, survey) = (&findings, self.survey());
+        let records: Vec<&Record> = swept.iter().map(|(record, _)| record).collect();
         SearchAnswer {
             has_flaw: tally.found.as_ref().is_some_and(|found| found.goal.is_flaw()),
             repeats_write: tally.retry.is_some(),
             retry: tally.retry,
-            gets_work_done: self.space.survey.gets_work_done,
-            covered: Record::covered_by(&records, &self.space.survey.scenario),
+            other_violations: tally.other_violations,
+            gets_work_done: survey.gets_work_done,
+            covered: Record::covered_by(&records, &survey.scenario),
             scenario: self.space.document.scenario().ok(),
-            result: self.result_of(&tally),
+            result: self.result_of(findings),
         }
     }
 
-    /// Returns the tally with the runs of the current round.
-    fn tally_so_far(&self) -> Tally {
-        let mut tally = self.tally.clone();
-        self.parts.iter().flat_map(|part| &part.tried).for_each(|run| tally.add(run, &self.space));
-        tally
-    }
-
-    /// Returns all sweeps, also those that have their turn.
-    fn sweeps(&self) -> impl Iterator<Item = &Sweep> {
-        let running = self
-            .parts
-            .iter()
-            .filter_map(|part| if let Task::Sweep(_, sweep) = &part.task { Some(&**sweep) } else { None });
-        self.plan.sweeps().chain(running)
-    }
-
-    fn result_of(&self, tally: &Tally) -> SearchResult {
+    fn result_of(&self, Findings { tally, swept, end, .. }: Findings) -> SearchResult {
         let (mut single_faults, mut untried_faults, mut proven) = (0, 0, 0.0);
-        for sweep in self.sweeps() {
-            let (tried, untried) = sweep.record.tried_and_untried();
+        for (record, proven_starts) in swept {
+            let (tried, untried) = record.tried_and_untried();
             (single_faults, untried_faults) = (single_faults + tried, untried_faults + untried);
-            proven += sweep.proven_starts();
+            proven += proven_starts;
         }
         let starts = proven / single_faults.max(1) as f64;
-        let found = tally.found.as_ref().and_then(|found| found.result());
+        let found = tally.found.and_then(|found| found.result());
         let is_concurrent = |found: &Counterexample| {
             let run = found.document.scenario().map(|scenario| Trial::new(&scenario).judge());
             run.is_ok_and(|run| run.assessment.is_unsafe && run.assessment.data == Data::NotModelled)
         };
         SearchResult {
             is_concurrent: found.as_ref().is_some_and(is_concurrent),
-            judged: if !self.space.survey.gets_work_done && found.is_none() { 0 } else { tally.judged },
+            judged: if !self.survey().gets_work_done && found.is_none() { 0 } else { tally.judged },
             found,
-            runs: self.spent_so_far().runs,
+            runs: self.task.spent().runs,
             covered: Coverage { single_faults, starts, untried_faults, ..tally.covered },
-            unjudged: tally.unjudged.clone(),
-            disruptions: tally.disruptions.clone(),
+            unjudged: tally.unjudged,
+            disruptions: tally.disruptions,
             scope: self.scope.clone(),
-            end: self.end.unwrap_or(SearchEnd::Interrupted),
-        }
-    }
-
-    /// After a lost grant, the sweeps complete round 0, in which a fault can also do damage.
-    fn has_greatest_violation(&self) -> bool {
-        match self.tally.found.as_ref().map(|found| found.goal) {
-            Some(Violation::Unsafe) => true,
-            Some(Violation::LostGrant) => !self.plan.awaits_first_round(),
-            Some(Violation::RepeatedWrite) | None => false,
-        }
-    }
-
-    /// Divides the rest of the budget among the next tasks.
-    fn begin_round(&mut self) -> Result<(), SearchEnd> {
-        let runs = self.budget.runs - self.spent.runs;
-        let steps = self.budget.steps.saturating_sub(self.spent.steps);
-        let tasks = if runs == 0 {
-            return Err(SearchEnd::Runs);
-        } else if steps == 0 {
-            return Err(SearchEnd::Steps);
-        } else if std::mem::take(&mut self.tally.has_news)
-            && let Some(found) = &self.tally.found
-        {
-            vec![(Task::Shrink(found.start()), runs)]
-        } else if self.has_greatest_violation() {
-            Vec::new()
-        } else {
-            let affordable = steps.div_ceil((self.spent.steps / self.spent.runs.max(1)).max(1));
-            // Rounds leave runs with which to reduce what they find, and combinations get half of the budget.
-            self.plan.tasks(runs.min(affordable).div_ceil(4), self.progress() >= 0.5)
-        };
-        let all: u64 = tasks.iter().map(|(_, runs)| runs).sum();
-        let part = |(task, runs)| {
-            let steps = if runs == all { steps } else { steps / all * runs };
-            Part::new(self.space.clone(), task, Work { runs, steps })
-        };
-        self.parts = tasks.into_iter().map(part).collect();
-        if self.parts.is_empty() { Err(SearchEnd::Complete) } else { Ok(()) }
-    }
-
-    /// Takes the results of the current round.
-    fn collect(&mut self) {
-        for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
-            self.spent = self.spent.plus(spent);
-            match task {
-                Task::Judge(_) | Task::Shrink(_) => {}
-                Task::Events(faults, events) => self.plan.add_faults(&faults, events),
-                Task::Sweep(index, sweep) => self.plan.take_back(index, *sweep),
-            }
-            for run in tried {
-                self.tally.add(&run, &self.space);
-                if run.violation.is_none() {
-                    self.plan.consider(run.faults, &run.verdict);
-                }
-            }
+            end,
         }
     }
 }

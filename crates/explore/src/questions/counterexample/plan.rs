@@ -6,7 +6,7 @@ use std::sync::Arc;
 use kernel::Span;
 use scenario::Verdict;
 
-use super::part::{Placed, Space, Task};
+use super::space::{Placed, Space};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::sweep::Sweep;
 
@@ -16,8 +16,8 @@ pub(super) struct Plan {
     space: Arc<Space>,
     /// Maximum number of faults in one run.
     faults: usize,
-    /// The single faults, divided so that they can run on several threads. A sweep is `None` during its turn.
-    sweeps: Vec<Option<Sweep>>,
+    /// The single faults, divided so that they can run on several threads.
+    pub(super) sweeps: Vec<Sweep>,
     /// Runs to which another fault can be added.
     candidates: Vec<Candidate>,
     /// Combinations to try next.
@@ -46,75 +46,56 @@ impl Plan {
     const HEAD_START: u64 = 64;
     /// Number of starts of faults that strike several processes at once.
     const COMMON_STARTS: usize = 20;
-    /// Maximum number of tasks in a round. It does not depend on the machine, because the answer would.
-    const TASKS_MAX: usize = 64;
+    /// Maximum number of combinations in a round. It does not depend on the machine, because the answer would.
+    const COMBINATIONS_MAX: u64 = 64;
 
     pub(super) fn new(space: Arc<Space>, faults: usize, sweeps: Vec<Sweep>) -> Self {
-        let sweeps = sweeps.into_iter().map(Some).collect();
         let mut plan = Self { space, faults, sweeps, candidates: Vec::new(), combinations: VecDeque::new() };
         plan.combinations = plan.common_faults();
         plan
     }
 
-    /// Returns the sweeps. Call it between two rounds.
-    pub(super) fn sweeps(&self) -> impl Iterator<Item = &Sweep> {
-        self.sweeps.iter().flatten()
-    }
-
     pub(super) fn awaits_first_round(&self) -> bool {
-        self.sweeps().any(is_in_first_round)
+        self.sweeps.iter().any(is_in_first_round)
     }
 
-    /// Returns the tasks of the next round, each with its number of runs: at most `runs` in all.
-    pub(super) fn tasks(&mut self, mut runs: u64, prefers_combinations: bool) -> Vec<(Task, u64)> {
-        if prefers_combinations || self.sweeps().all(Sweep::is_over) {
-            if !self.combinations.is_empty() {
-                let count = self.combinations.len().min(runs.min(Self::TASKS_MAX as u64) as usize);
-                return self.combinations.drain(..count).map(|faults| (Task::Judge(faults), 1)).collect();
-            }
-            let unused = self.candidates.iter_mut().filter(|candidate| !candidate.is_used);
-            // `max_by_key` would return the last one of several.
-            if let Some(closest) = unused.rev().max_by_key(|candidate| candidate.closeness) {
-                closest.is_used = true;
-                return vec![(Task::Events(closest.faults.clone(), Vec::new()), 1)];
-            }
+    /// Returns the combinations of the next round: at most `runs`.
+    pub(super) fn next_combinations(&mut self, runs: u64) -> Vec<Vec<Placed>> {
+        let count = self.combinations.len().min(runs.min(Self::COMBINATIONS_MAX) as usize);
+        self.combinations.drain(..count).collect()
+    }
+
+    /// Returns the faults of the run that came closest to harm, among those that have not had another fault yet.
+    pub(super) fn next_candidate(&mut self) -> Option<Vec<Placed>> {
+        let unused = self.candidates.iter_mut().filter(|candidate| !candidate.is_used);
+        // `max_by_key` would return the last one of several.
+        let closest = unused.rev().max_by_key(|candidate| candidate.closeness)?;
+        closest.is_used = true;
+        Some(closest.faults.clone())
+    }
+
+    /// Returns the indices of the sweeps that have their turn, each with its number of runs: at most `runs` in all.
+    pub(super) fn next_turns(&self, mut runs: u64) -> Vec<(usize, u64)> {
+        let share = |sweep: &Sweep| if sweep.record.is_about(Role::Holder) { Self::HOLDER_FIRST } else { 1 };
+        let mut order: Vec<(usize, &Sweep)> = self.sweeps.iter().enumerate().collect();
+        if self.sweeps.first().is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START) {
+            // The first runs with a fault of a store show whether a worker repeats its write.
+            let of_store = self.sweeps.iter().position(|sweep| sweep.record.is_about(Role::Store) && sweep.work.runs == 0);
+            order.retain(|(index, _)| *index == 0 || Some(*index) == of_store);
         }
         // No sweep gets further rounds while another lacks its first one.
         let awaits_first_round = self.awaits_first_round();
-        let share = |sweep: &Sweep| if sweep.record.is_about(Role::Holder) { Self::HOLDER_FIRST } else { 1 };
-        let mut order: Vec<usize> = (0..self.sweeps.len()).collect();
-        kernel::order::by_key(&mut order, |index| {
-            self.sweeps[*index].as_ref().map(|sweep| sweep.work.runs / share(sweep))
-        });
-        if self
-            .sweeps()
-            .next()
-            .is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START)
-        {
-            // The first runs with a fault of a store show whether a worker repeats its write.
-            let of_store =
-                self.sweeps().position(|sweep| sweep.record.is_about(Role::Store) && sweep.work.runs == 0);
-            order.retain(|index| *index == 0 || Some(*index) == of_store);
-        }
-        let mut tasks = Vec::new();
-        for index in order {
-            let has_turn = |sweep: &mut Sweep| {
-                runs > 0 && if awaits_first_round { is_in_first_round(sweep) } else { !sweep.is_over() }
-            };
-            if let Some(sweep) = self.sweeps[index].take_if(has_turn) {
-                let turn = (sweep.work.runs / 2).clamp(Self::TURN.0 * share(&sweep), Self::TURN.1).min(runs);
-                runs -= turn;
-                tasks.push((index, sweep, turn));
-            }
+        order.retain(|(_, sweep)| if awaits_first_round { is_in_first_round(sweep) } else { !sweep.is_over() });
+        kernel::order::by_key(&mut order, |(_, sweep)| sweep.work.runs / share(sweep));
+        let mut turns = Vec::new();
+        for (index, sweep) in order {
+            let turn = (sweep.work.runs / 2).clamp(Self::TURN.0 * share(sweep), Self::TURN.1).min(runs);
+            runs -= turn;
+            turns.extend((turn > 0).then_some((index, turn)));
         }
         // Of two faults that one round finds, the earlier sweep's counts.
-        kernel::order::by_key(&mut tasks, |(index, ..)| *index);
-        tasks.into_iter().map(|(index, sweep, turn)| (Task::Sweep(index, Box::new(sweep)), turn)).collect()
-    }
-
-    /// Takes a sweep back after its turn.
-    pub(super) fn take_back(&mut self, index: usize, sweep: Sweep) {
-        self.sweeps[index] = Some(sweep);
+        kernel::order::by_key(&mut turns, |(index, _)| *index);
+        turns
     }
 
     /// Plans to add each choice to these faults, at the events of its target in their run.

@@ -22,6 +22,8 @@ pub struct SearchAnswer {
     pub gets_work_done: bool,
     /// Verdict of the first run with a repeated write.
     pub(crate) retry: Option<Verdict>,
+    /// Number of runs with a violation that is not sought.
+    pub(crate) other_violations: u64,
     /// The examined scenario.
     pub(crate) scenario: Option<Scenario>,
     /// The single faults.

@@ -5,10 +5,9 @@ use document::{Document, Dur, FaultKey, Owner, Path, ScenarioKey, skip_invalid};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
-use crate::kit::bisect::Bisection;
 use crate::kit::catalogue::RESTART;
 use crate::kit::cover::Steps;
-use crate::kit::lab::{Lab, Shared, Task};
+use crate::kit::lab::{Lab, Shared};
 use crate::kit::outcome::violates_safety;
 use crate::kit::search::Work;
 use crate::kit::strip::observed;
@@ -31,11 +30,6 @@ impl Shrinking {
     pub(super) fn new(goal: Violation, sought: Sought, document: Document, faults: Vec<String>) -> Self {
         let first = Counterexample { document, faults, verdict: Verdict::default(), is_reduced: false };
         Self { goal, sought, found: Shared::new(first) }
-    }
-
-    pub(super) fn start(&self) -> Task {
-        let shrinking = self.clone();
-        Task::new(Work::ANY, |lab| async move { shrinking.shrink(&lab).await })
     }
 
     /// Returns the smallest faults so far. If changes are left, replays their run to find its duration.
@@ -96,24 +90,19 @@ impl Shrinking {
 
     /// Returns the least value of a duration with which the goal is met. The goal is met at the end of `range`.
     async fn shortest(&self, lab: &Lab, path: &Path, range: Steps) -> u64 {
-        let mut bisection = Bisection::new(range, None);
-        while let Some((step, open)) = bisection.next() {
-            let answer = lab.ask(|| {
-                let mut is_met = false;
-                let (interval, steps) = observed(step, open, || {
-                    let (run, violation) =
-                        self.sought.settle(&self.with_value(path, step)?.scenario_varying(path).ok()?);
-                    is_met = violation >= Some(self.goal);
-                    Some(run)
-                });
-                Some(((is_met, interval.steps), Work::of_run(steps)))
+        let test = |step, open| {
+            let mut is_met = false;
+            let (interval, steps) = observed(step, open, || {
+                let (run, violation) = self.sought.settle(&self.with_value(path, step)?.scenario_varying(path).ok()?);
+                is_met = violation >= Some(self.goal);
+                Some(run)
             });
-            bisection.note(answer.await.unwrap_or((false, open)));
-        }
-        bisection.first()
+            Some(((is_met, interval.steps), Work::of_run(steps)))
+        };
+        lab.bisect(range, &test).await
     }
 
-    async fn shrink(&self, lab: &Lab) {
+    pub(super) async fn shrink(&self, lab: &Lab) {
         for id in self.found.get().faults {
             let mut without = self.document();
             self.accept(lab, without.remove_fault(&id).ok().map(|_| without)).await;

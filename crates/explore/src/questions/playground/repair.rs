@@ -36,8 +36,6 @@ pub struct Attempt {
     pub(crate) longest_pause: Span,
     /// The search for a second charge, if the attempt has passed the other checks.
     pub(crate) search: Option<SearchAnswer>,
-    /// Number of its runs with another violation of safety.
-    pub(crate) other_violations: u64,
     /// Longest time without work after a crash of the holder.
     pub(crate) idle_after_crash: Span,
 }
@@ -76,7 +74,6 @@ impl RepairSearch {
             fault: None,
             longest_pause: Span::ZERO,
             search: None,
-            other_violations: 0,
             idle_after_crash: Span::ZERO,
         };
         if customers_charged(&facts) < Attempt::CUSTOMERS {
@@ -143,7 +140,7 @@ impl RepairSearch {
         } else if is_judged {
             attempt.outcome = AttemptOutcome::Repaired;
         }
-        Attempt { search: Some(answer), other_violations: search.other_violations(), ..attempt }
+        Attempt { search: Some(answer), ..attempt }
     }
 
     /// Returns a document in whose run the store rejects a charge or recognizes its key, and nothing is damaged, with the
