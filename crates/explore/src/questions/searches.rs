@@ -4,7 +4,6 @@ use crate::kit::search::Search;
 use crate::kit::strip::StripSearch;
 use crate::questions::counterexample::CounterexampleSearch;
 use crate::questions::fixes::FixSearch;
-use crate::questions::incidents::HarmfulTimeSearch;
 use crate::questions::locks::CellSearch;
 use crate::questions::longest_safe::LongestSafeSearch;
 use crate::questions::safety::SafetySearch;
@@ -25,7 +24,6 @@ searches!(
     CellSearch,
     CounterexampleSearch,
     FixSearch,
-    HarmfulTimeSearch,
     LongestSafeSearch,
     SafetySearch,
     StripSearch,

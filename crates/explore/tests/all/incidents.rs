@@ -46,9 +46,7 @@ fn a_length_above_that_of_the_document_does_harm() {
     let document = story("redis", &[("lock.ttl", "30s")]);
     let time = finish(start(&document, "a-pause", "0s..40s", "35s"));
     assert_eq!(time.by_length, [(Span::from_secs(35), Span::from_millis(4_550))]);
-
-    let of_own_lengths = finish(HarmfulTimeSearch::new(&document, "a-pause").unwrap());
-    assert_eq!(of_own_lengths.incidents(&hourly("35s")).certainty, Certainty::Incomplete);
+    assert_eq!(time.incidents(&hourly("40s")).certainty, Certainty::Incomplete);
 }
 
 #[test]

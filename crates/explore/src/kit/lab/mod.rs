@@ -276,10 +276,11 @@ impl Lab {
     /// Runs the next case of a sweep.
     pub(crate) async fn next_of(&self, sweep: &mut Sweep) -> Option<Hit> {
         self.ask(|| {
-let hit = sweep.next()?;
-let work = Work::of_run(hit.judged.steps);
-Some((hit, work))
-}).await
+            let hit = sweep.next()?;
+            let work = Work::of_run(hit.judged.steps);
+            Some((hit, work))
+        })
+        .await
     }
 
     pub(crate) async fn survey(

@@ -78,14 +78,23 @@ impl Plan {
     pub(super) fn next_turns(&self, mut runs: u64) -> Vec<(usize, u64)> {
         let share = |sweep: &Sweep| if sweep.record.is_about(Role::Holder) { Self::HOLDER_FIRST } else { 1 };
         let mut order: Vec<(usize, &Sweep)> = self.sweeps.iter().enumerate().collect();
-        if self.sweeps.first().is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START) {
+        if self
+            .sweeps
+            .first()
+            .is_some_and(|first| is_in_first_round(first) && first.work.runs < Self::HEAD_START)
+        {
             // The first runs with a fault of a store show whether a worker repeats its write.
-            let of_store = self.sweeps.iter().position(|sweep| sweep.record.is_about(Role::Store) && sweep.work.runs == 0);
+            let of_store = self
+                .sweeps
+                .iter()
+                .position(|sweep| sweep.record.is_about(Role::Store) && sweep.work.runs == 0);
             order.retain(|(index, _)| *index == 0 || Some(*index) == of_store);
         }
         // No sweep gets further rounds while another lacks its first one.
         let awaits_first_round = self.awaits_first_round();
-        order.retain(|(_, sweep)| if awaits_first_round { is_in_first_round(sweep) } else { !sweep.is_over() });
+        order.retain(
+            |(_, sweep)| if awaits_first_round { is_in_first_round(sweep) } else { !sweep.is_over() },
+        );
         kernel::order::by_key(&mut order, |(_, sweep)| sweep.work.runs / share(sweep));
         let mut turns = Vec::new();
         for (index, sweep) in order {

@@ -123,7 +123,8 @@ impl Rounds {
             while !sweep.is_over()
                 && let Some(hit) = lab.next_of(&mut sweep).await
             {
-                let run = Tried { faults: vec![(hit.fault, hit.at)], judged: hit.judged, violation: hit.violation };
+                let run =
+                    Tried { faults: vec![(hit.fault, hit.at)], judged: hit.judged, violation: hit.violation };
                 let mut found = found.lock();
                 found.round.push((index, run));
                 found.swept[index] = state_of(&sweep);
@@ -141,9 +142,13 @@ impl Rounds {
         for (place, faults) in combinations.into_iter().enumerate() {
             let (space, found) = (Arc::clone(&self.space), self.found.clone());
             parts.push(self.lab.part(place, Work::ANY, move |lab| async move {
-                let run = lab.settle_and_read(space.scenario(&faults), |run, facts| space.sought.violation(run, facts));
+                let run = lab.settle_and_read(space.scenario(&faults), |run, facts| {
+                    space.sought.violation(run, facts)
+                });
                 match run.await {
-                    Some((judged, violation)) => found.lock().round.push((place, Tried { faults, judged, violation })),
+                    Some((judged, violation)) => {
+                        found.lock().round.push((place, Tried { faults, judged, violation }))
+                    }
                     None => lab.count(Work::of_run(0)),
                 }
             }));

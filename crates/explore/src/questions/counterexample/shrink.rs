@@ -93,7 +93,8 @@ impl Shrinking {
         let test = |step, open| {
             let mut is_met = false;
             let (interval, steps) = observed(step, open, || {
-                let (run, violation) = self.sought.settle(&self.with_value(path, step)?.scenario_varying(path).ok()?);
+                let (run, violation) =
+                    self.sought.settle(&self.with_value(path, step)?.scenario_varying(path).ok()?);
                 is_met = violation >= Some(self.goal);
                 Some(run)
             });

@@ -44,4 +44,3 @@ impl Space {
         self.with_faults(faults).ok()?.0.scenario().ok()
     }
 }
-

@@ -3,9 +3,9 @@
 use kernel::Span;
 use scenario::{Availability, Judged, Unsettled, Verdict};
 
-use super::space::{Placed, Space};
 use super::result::{Coverage, Disruption};
 use super::shrink::Shrinking;
+use super::space::{Placed, Space};
 use crate::kit::outcome::violates_safety;
 use crate::kit::violation::Violation;
 
@@ -61,7 +61,7 @@ impl Tally {
 
     /// Counts what a run has reached.
     fn count(&mut self, Tried { faults, judged, .. }: &Tried, space: &Space) {
- let Judged { verdict, assessment, .. } = judged;
+        let Judged { verdict, assessment, .. } = judged;
         if faults.is_empty() {
             self.takeover = verdict.longest_takeover;
         }
@@ -69,9 +69,7 @@ impl Tally {
         self.covered.takeovers += u64::from(verdict.longest_takeover > self.takeover);
         self.covered.late_writes += u64::from(verdict.stale_accepted + verdict.stale_rejected > 0);
         self.covered.rejected_tokens += u64::from(verdict.stale_rejected > 0);
-        if let Some(why) =
-            assessment.unsettled.filter(|_| !violates_safety(judged))
-        {
+        if let Some(why) = assessment.unsettled.filter(|_| !violates_safety(judged)) {
             match self.unjudged.iter_mut().find(|(known, _)| *known == why) {
                 Some((_, runs)) => *runs += 1,
                 None => self.unjudged.push((why, 1)),

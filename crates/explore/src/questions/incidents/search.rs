@@ -10,14 +10,13 @@ use crate::kit::strip::{Interval, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span};
 use crate::kit::vary::Vary;
 use crate::questions::incidents::FaultLengths;
-use crate::questions::longest_safe::LongestSafeSearch;
 
 /// Search for the [`HarmfulTime`] of a fault, which can be interrupted at any time.
 #[derive(Debug)]
 pub struct HarmfulTimeSearch {
     fault: TimedFault,
     starts: Vary,
-    source: Source,
+    given: FaultLengths,
     /// Lengths in ascending order, each with the searches for consecutive ranges of starts.
     lengths: Vec<(Span, Vec<StripSearch>)>,
     /// Number of lengths that can still be added.
@@ -28,17 +27,7 @@ pub struct HarmfulTimeSearch {
     is_harmful_anyway: bool,
 }
 
-/// Source of the lengths to examine.
-#[derive(Debug)]
-enum Source {
-    Given(FaultLengths),
-    /// Lengths from the shortest harmful one on, and whether that is known.
-    Shortest(Box<LongestSafeSearch>, bool),
-}
-
 impl HarmfulTimeSearch {
-    /// Number of lengths to examine if none are given.
-    const LENGTHS: u64 = 5;
     /// Maximum number of lengths to examine between the given ones.
     const BETWEEN: u64 = 10;
     /// Number of independent searches for each length.
@@ -46,26 +35,11 @@ impl HarmfulTimeSearch {
     /// Share of the result that the interpolation between two lengths may leave in doubt.
     const TOLERANCE: f64 = 0.05;
 
-    /// Starts a search for a fault of the document. Examines lengths up to half of the simulated
-    /// time, or up to that of the document if it is longer. [`HarmfulTimeSearch::for_lengths`] is more
-    /// precise.
-    ///
-    /// # Errors
-    /// As in [`LongestSafeSearch::new`].
-    pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
-        let budget = STEPS_MAX / (2 * Self::LENGTHS);
-        let shortest = LongestSafeSearch::new(document, fault)?.with_budget(STEPS_MAX / 2);
-        Ok(Self {
-            budget,
-            ..Self::of(document, fault, Source::Shortest(Box::new(shortest), false), Self::LENGTHS)?
-        })
-    }
-
     /// Starts a search that simulates each given length, and further ones between them where the harmful
     /// time changes. Covers the first to the last of `starts`, or else the scenario's duration.
     ///
     /// # Errors
-    /// As in [`LongestSafeSearch::new`], and if the fault cannot have one of the lengths.
+    /// If the document is invalid, if the fault has no length or starts after an event, or if it cannot have one of the lengths.
     pub fn for_lengths(
         document: &Document,
         fault: &str,
@@ -75,25 +49,16 @@ impl HarmfulTimeSearch {
         let mut given: Vec<Span> = lengths.ranges.iter().flat_map(|range| [range.from, range.to]).collect();
         given.dedup();
         let count = given.len() as u64 + if lengths.vary() { Self::BETWEEN } else { 0 };
-        let mut search = Self::of(document, fault, Source::Given(lengths.clone()), count)?;
-        if let Some(starts) = starts {
-            (search.starts.from, search.starts.to) = (starts.from, starts.to);
-        }
-        // Harm need not grow with the length, so harmless ends do not speak for a whole range.
-        let last = lengths.ranges.iter().rfind(|range| range.from < range.to);
-        given.extend(last.and_then(|range| middle(range.from, range.to)));
-        let own = span(search.fault.length);
-        given.extend(lengths.ranges.iter().any(|range| range.from < own && own < range.to).then_some(own));
-        given.into_iter().try_for_each(|length| search.add(length))?;
-        Ok(search)
-    }
-
-    fn of(document: &Document, fault: &str, source: Source, count: u64) -> Result<Self, Problems> {
         let fault = TimedFault::new(document, fault)?;
         let (has_store, without) = (!document.scenario()?.store.is_empty(), fault.run_without()?);
-        Ok(Self {
-            starts: fault.starts(),
-            source,
+        let mut search = Self {
+            starts: starts.map_or(fault.starts(), |starts| Vary {
+                from: starts.from,
+                to: starts.to,
+                ..fault.starts()
+            }),
+            fault,
+            given: lengths.clone(),
             lengths: Vec::new(),
             left: count,
             budget: STEPS_MAX / count,
@@ -103,8 +68,14 @@ impl HarmfulTimeSearch {
             } else {
                 without.verdict.lost_acks > 0
             },
-            fault,
-        })
+        };
+        // Harm need not grow with the length, so harmless ends do not speak for a whole range.
+        let last = lengths.ranges.iter().rfind(|range| range.from < range.to);
+        given.extend(last.and_then(|range| middle(range.from, range.to)));
+        let own = span(search.fault.length);
+        given.extend(lengths.ranges.iter().any(|range| range.from < own && own < range.to).then_some(own));
+        given.into_iter().try_for_each(|length| search.add(length))?;
+        Ok(search)
     }
 
     /// Adds the searches for a length. A fault without length needs none.
@@ -132,55 +103,30 @@ impl HarmfulTimeSearch {
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        if let Source::Shortest(shortest, is_known @ false) = &mut self.source {
-            *is_known = shortest.advance(runs);
-            return false;
-        }
         self.round().first_mut().map(|part| part.advance(runs)).is_none()
     }
 
     /// Returns independent parts, which can run on different threads. When they are over, the next call
     /// returns further ones. The search is over when there are none.
     pub fn round(&mut self) -> Vec<&mut dyn Search> {
-        if matches!(self.source, Source::Shortest(_, false)) {
-            return vec![self];
-        }
         self.strip_round().into_iter().map(|search| search as &mut dyn Search).collect()
     }
 
-    /// Returns the same parts as [`HarmfulTimeSearch::round`], for a search that was started by
-    /// [`HarmfulTimeSearch::for_lengths`]. Any other search has none until it knows the shortest harmful length.
+    /// Returns the same parts as [`HarmfulTimeSearch::round`], so that another process can run them.
     pub fn strip_round(&mut self) -> Vec<&mut StripSearch> {
-        if matches!(self.source, Source::Shortest(_, false)) {
-            return Vec::new();
-        }
-        if self.left > 0 && self.searches().all(StripSearch::is_over) {
-            let next = self.next_lengths();
-            if next.is_empty() || next.into_iter().try_for_each(|length| self.add(length)).is_err() {
-                self.left = 0;
-            }
+        if self.left > 0
+            && self.searches().all(StripSearch::is_over)
+            && self.most_doubtful().is_none_or(|length| self.add(length).is_err())
+        {
+            self.left = 0;
         }
         let searches = self.lengths.iter_mut().flat_map(|(_, searches)| searches);
         searches.filter(|search| !search.is_over()).collect()
     }
 
-    fn next_lengths(&self) -> Vec<Span> {
-        match &self.source {
-            Source::Given(lengths) => self.most_doubtful(lengths).into_iter().collect(),
-            Source::Shortest(..) if !self.lengths.is_empty() => Vec::new(),
-            Source::Shortest(shortest, _) => {
-                let last = self.fault.length.max(self.fault.duration / 2);
-                let first =
-                    shortest.result().harmful.map_or(last, |fault| fault.length.as_micros() / STEP_MICROS);
-                let length = |part| span(first + last.saturating_sub(first) * part / (Self::LENGTHS - 1));
-                (0..Self::LENGTHS).map(length).collect()
-            }
-        }
-    }
-
     /// Returns a length between the two whose interpolation can be wrong by the most, if that matters.
-    fn most_doubtful(&self, lengths: &FaultLengths) -> Option<Span> {
-        let times = self.times(Interval::violates_safety);
+    fn most_doubtful(&self) -> Option<Span> {
+        let (lengths, times) = (&self.given, self.times(Interval::violates_safety));
         let mut most = (lengths.mean_seconds(&times) * Self::TOLERANCE, None);
         for (&(from, first), &(to, second)) in times.iter().zip(times.iter().skip(1)) {
             let seconds = first.as_micros().abs_diff(second.as_micros()) as f64 / 1e6;
@@ -201,15 +147,7 @@ impl HarmfulTimeSearch {
             .map(|search| if search.is_over() { 1.0 } else { search.strip().examined() })
             .sum();
         let all = self.searches().count() as u64 + self.left * Self::PARTS;
-        let share = if all == 0 { 1.0 } else { done / all as f64 };
-        match &self.source {
-            Source::Given(_) => share,
-            Source::Shortest(_, true) => 0.5 + 0.5 * share,
-            // The number of lengths that this search examines is not known before.
-            Source::Shortest(shortest, false) => {
-                0.5 * (1.0 - 1.0 / (1.0 + shortest.result().runs as f64 / 1_000.0))
-            }
-        }
+        if all == 0 { 1.0 } else { done / all as f64 }
     }
 
     /// Returns each length with the time of the starts that have a property.
@@ -228,27 +166,19 @@ impl HarmfulTimeSearch {
         let occurs = |has: fn(&Interval) -> bool| self.times(has).iter().any(|(_, time)| *time > Span::ZERO);
         let unknown = if let Some(why) = self.searches().find_map(|search| search.strip().unsettled()) {
             Some(UnknownStarts::Unsettled(why))
-        } else if self.lengths.is_empty() || occurs(Interval::is_unexamined) {
+        } else if occurs(Interval::is_unexamined) {
             Some(UnknownStarts::Unexamined)
         } else {
             occurs(|interval| interval.outcome == Outcome::Invalid).then_some(UnknownStarts::Invalid)
         };
         // Without any store, two workers that work at once have their own number.
         let is_harm = if self.has_store { Interval::violates_safety } else { has_lost_grant };
-        let mut by_length = self.times(is_harm);
-        let [mut shortest, longest] =
+        let by_length = self.times(is_harm);
+        let [shortest, longest] =
             [by_length.first(), by_length.last()].map(|end| end.map_or(Span::ZERO, |(length, _)| *length));
-        let mut runs = 1 + self.searches().map(StripSearch::runs).sum::<u64>();
-        if let Source::Shortest(search, _) = &self.source {
-            runs += search.result().runs;
-            shortest = Span::ZERO;
-            if !occurs(is_harm) {
-                by_length.clear();
-            }
-        }
         HarmfulTime {
             by_length,
-            runs,
+            runs: 1 + self.searches().map(StripSearch::runs).sum::<u64>(),
             starts: (self.starts.from, self.starts.to),
             lengths: (shortest, longest),
             unknown,
