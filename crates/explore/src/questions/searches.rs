@@ -6,6 +6,7 @@ use crate::questions::counterexample::CounterexampleSearch;
 use crate::questions::fixes::FixSearch;
 use crate::questions::locks::CellSearch;
 use crate::questions::longest_safe::LongestSafeSearch;
+use crate::questions::playground::RepairSearch;
 use crate::questions::safety::SafetySearch;
 use crate::questions::tolerances::ToleranceSearch;
 use crate::questions::tune::{TradeOffSearch, TuneSearch};
@@ -25,6 +26,7 @@ searches!(
     CounterexampleSearch,
     FixSearch,
     LongestSafeSearch,
+    RepairSearch,
     SafetySearch,
     StripSearch,
     ToleranceSearch,

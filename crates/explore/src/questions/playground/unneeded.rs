@@ -3,25 +3,15 @@
 use document::{Document, Problems};
 
 use super::{AttemptOutcome, RepairCard, RepairSearch};
+use crate::kit::lab::{Lab, Shared, Task};
+use crate::kit::search::{Search, Work};
 
 /// Switches off one card after another, and leaves it off if a [`RepairSearch`] still finds nothing. So the repair
 /// holds without all the cards of the result at once.
 #[derive(Debug)]
 pub struct UnneededCardSearch {
-    /// The repair without the cards in `unneeded`.
-    repair: Document,
-    unneeded: Vec<RepairCard>,
-    /// The cards to try, the next one last.
-    untried: Vec<RepairCard>,
-    removal: Option<Removal>,
-}
-
-/// The search for an attack on the repair without one more card.
-#[derive(Debug)]
-struct Removal {
-    card: RepairCard,
-    rest: Document,
-    search: RepairSearch,
+    unneeded: Shared<Vec<RepairCard>>,
+    task: Task,
 }
 
 impl UnneededCardSearch {
@@ -31,38 +21,39 @@ impl UnneededCardSearch {
     /// If the document is invalid.
     pub fn new(repair: &Document, cards: &[RepairCard]) -> Result<Self, Problems> {
         let scenario = repair.scenario()?;
-        let untried = cards.iter().rev().copied().filter(|card| card.is_on(&scenario)).collect();
-        Ok(Self { repair: repair.clone(), unneeded: Vec::new(), untried, removal: None })
+        let cards = cards.iter().copied().filter(|card| card.is_on(&scenario)).collect();
+        let unneeded = Shared::default();
+        let task = Task::new(Work::ANY, |lab| search(lab, repair.clone(), cards, unneeded.clone()));
+        Ok(Self { unneeded, task })
     }
 
-    /// Runs at most `runs` simulations, or starts the search without the next card. Returns true if all are tried.
+    /// Runs about `runs` simulations. Returns true if all cards are tried.
     pub fn advance(&mut self, runs: u64) -> bool {
-        let Some(mut removal) = self.removal.take() else {
-            let Some(card) = self.untried.pop() else { return true };
-            self.removal = self.without(card);
-            return false;
-        };
-        if !removal.search.advance(runs) {
-            self.removal = Some(removal);
-        } else if removal.search.result().outcome == AttemptOutcome::Repaired {
-            self.unneeded.push(removal.card);
-            self.repair = removal.rest;
-        }
-        false
-    }
-
-    /// Returns `None` if other edits keep the card from being switched off.
-    fn without(&self, card: RepairCard) -> Option<Removal> {
-        let mut rest = self.repair.clone();
-        card.switch(&mut rest, false).ok()?;
-        if card.is_on(&rest.scenario().ok()?) {
-            return None;
-        }
-        Some(Removal { card, search: RepairSearch::new(&rest).ok()?, rest })
+        self.task.advance(runs)
     }
 
     /// Returns the cards that have been found unneeded so far.
-    pub fn result(&self) -> &[RepairCard] {
-        &self.unneeded
+    pub fn result(&self) -> Vec<RepairCard> {
+        self.unneeded.get()
     }
+}
+
+async fn search(lab: Lab, mut repair: Document, cards: Vec<RepairCard>, unneeded: Shared<Vec<RepairCard>>) {
+    for card in cards {
+        lab.turn().await;
+        let Some(rest) = without(&repair, card) else { continue };
+        let Ok(mut search) = RepairSearch::new(&rest) else { continue };
+        lab.finish(&mut search).await;
+        if search.result().outcome == AttemptOutcome::Repaired {
+            unneeded.lock().push(card);
+            repair = rest;
+        }
+    }
+}
+
+/// Returns `None` if other edits keep the card from being switched off.
+fn without(repair: &Document, card: RepairCard) -> Option<Document> {
+    let mut rest = repair.clone();
+    card.switch(&mut rest, false).ok()?;
+    (!card.is_on(&rest.scenario().ok()?)).then_some(rest)
 }
