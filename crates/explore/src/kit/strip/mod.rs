@@ -58,22 +58,24 @@ impl Interval {
         self.outcome == Outcome::Unknown && self.assessment.is_none()
     }
 
+    /// Returns the assessment, unless the values are invalid or their outcome is unknown.
+    fn known(&self) -> Option<Assessment> {
+        self.assessment.filter(|assessment| assessment.is_unsafe || assessment.unsettled.is_none())
+    }
+
     /// Returns the tone of the assessment; `None` if the values are invalid or their outcome is unknown.
     pub fn tone(&self) -> Option<Tone> {
-        self.assessment
-            .filter(|assessment| assessment.is_unsafe || assessment.unsettled.is_none())
-            .map(Assessment::tone)
+        self.known().map(Assessment::tone)
     }
 
     /// Returns true if the runs have this availability, and their outcome is known.
     pub fn has(&self, availability: Availability) -> bool {
-        self.tone().is_some()
-            && self.assessment.is_some_and(|assessment| assessment.availability == availability)
+        self.known().is_some_and(|assessment| assessment.availability == availability)
     }
 
     /// Returns true for damage, and for two workers that work at once in a scenario without a store.
     pub fn is_unsafe(&self) -> bool {
-        self.tone() == Some(Tone::Bad)
+        self.assessment.is_some_and(|assessment| assessment.is_unsafe)
     }
 
     /// Returns true if the outcome is [`Outcome::Harm`].
@@ -88,7 +90,7 @@ impl Interval {
 
     /// Returns true if every run has a stale write, the stores reject all of them, and there is no damage.
     pub(crate) fn rejects_stale_writes(&self) -> bool {
-        let is_harmless = self.tone().is_some() && !self.is_unsafe();
+        let is_harmless = self.known().is_some_and(|assessment| !assessment.is_unsafe);
         is_harmless && self.least.stale_rejected > 0 && self.most.stale_accepted == 0
     }
 
