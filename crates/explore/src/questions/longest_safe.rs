@@ -240,8 +240,7 @@ impl LongestSafeSearch {
         fits.then(|| {
             self.found.set(Lengths { passing, failing, unsettled });
             self.point.set(point);
-            self.task.lab.account.lock().spent.runs = runs.into();
-            self.task.cancel();
+            self.task = Task::finished(Work { runs: runs.into(), steps: 0 });
         })
     }
 }

@@ -159,9 +159,10 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     }
     let is_assumed = configuration.stores().is_empty();
     notes.push(if is_assumed || configuration.has_any_job {
-        let how = match configuration.renews() {
-            true => "steadily".to_owned(),
-            false => format!("during a job of {}", rounded_length(configuration.job())),
+        let how = if configuration.renews() {
+            "steadily".to_owned()
+        } else {
+            format!("during a job of {}", rounded_length(configuration.job()))
         };
         let store = configuration.steady_store();
         let assumed = if is_assumed { ", an assumed store that checks nothing" } else { "" };

@@ -67,6 +67,13 @@ pub(crate) struct Part<T> {
     result: Shared<Option<T>>,
 }
 
+impl Part<()> {
+    /// Lets a part run among others that have a result. [`Lab::all`] returns none for it.
+    pub(crate) fn without_result<T>(self) -> Part<T> {
+        Part { task: self.task, result: Shared::default() }
+    }
+}
+
 impl Lab {
     /// Waits until the caller allows a run.
     pub(crate) async fn turn(&self) {
@@ -119,6 +126,13 @@ impl Task {
     {
         let lab = Lab::new(budget);
         Self::boxed(lab.clone(), Box::pin(function(lab)))
+    }
+
+    /// Returns a task that another process has finished with this work.
+    pub(crate) fn finished(spent: Work) -> Self {
+        let lab = Lab::default();
+        lab.count(spent);
+        Self { function: None, lab, parts: Vec::new(), rank: 0 }
     }
 
     fn boxed(lab: Lab, function: Pin<Box<dyn Future<Output = ()> + Send>>) -> Self {

@@ -28,7 +28,7 @@ async fn finish(lab: &Lab, search: &mut ToleranceSearch) {
     while !(search.is_over() || (search.has_first_figures() && lab.is_spent())) {
         lab.turn().await;
         search.advance(1);
-        lab.account.lock().spent = search.work();
+        lab.count(search.work().minus(lab.spent()));
     }
 }
 

@@ -1,7 +1,7 @@
 //! The stages that try remedies, alone and combined, and decide which ones to offer.
 
 use super::Stages;
-use crate::kit::lab::{Lab, Shared};
+use crate::kit::lab::Lab;
 use crate::questions::fixes::candidate::{Attempt, Candidate, Tried};
 use crate::questions::fixes::cells::{PAUSE, this_run};
 use crate::questions::fixes::outage::blocked_run;
@@ -15,9 +15,10 @@ const RUNS_PER_CANDIDATE: u64 = 60;
 
 /// The place of the runs of a fix in the budget.
 #[derive(Clone, Copy, PartialEq)]
-enum Account {
-    Table,
-    Remedies,
+enum Charge {
+    /// As for the cells of the table.
+    BesideBudget,
+    ToBudget,
 }
 
 impl Stages {
@@ -32,7 +33,7 @@ impl Stages {
         while let unvaried = self.unvaried()
             && !unvaried.is_empty()
         {
-            self.vary_with(unvaried, Account::Remedies).await;
+            self.vary_with(unvaried, Charge::ToBudget).await;
         }
     }
 
@@ -61,7 +62,7 @@ impl Stages {
             self.extend_rows(Purpose::Protect, true).await;
             let protects = |(_, fix): &(usize, Fix)| self.found.order().purpose(fix) == Purpose::Protect;
             let Some(next) = self.unvaried().into_iter().find(protects) else { return };
-            self.vary_with(vec![next], Account::Table).await;
+            self.vary_with(vec![next], Charge::BesideBudget).await;
         }
     }
 
@@ -112,38 +113,35 @@ impl Stages {
     }
 
     /// Makes the runs that decide whether fixes are offered, and with which purpose.
-    async fn vary_with(&mut self, fixes: Vec<(usize, Fix)>, account: Account) {
+    async fn vary_with(&mut self, fixes: Vec<(usize, Fix)>, charge: Charge) {
         let budget = (self.left(100) / self.found.chosen().len() as u64).min(self.options.budget / 8) / 2;
-        let (mut parts, mut results) = (Vec::new(), Vec::new());
+        let mut parts = Vec::new();
         for (index, fix) in fixes {
             let cells = self.add_row(Some(index));
-            parts.push(self.cell(&cells, FixColumn::ThisRun, u64::MAX));
+            parts.push(self.cell(&cells, FixColumn::ThisRun, u64::MAX).without_result());
             if self.found.order().purpose(&fix) == Purpose::Protect {
-                parts.push(self.pauses(&cells));
+                parts.push(self.pauses(&cells).without_result());
             }
             let (subject, first) = (self.found.subject.clone(), self.found.goals[0].clone());
-            let (failure, result) = (self.found.goals[fix.repairs].run.failure, Shared::default());
-            results.push((index, result.clone()));
+            let failure = self.found.goals[fix.repairs].run.failure;
             parts.push(self.part(1 + index, budget, move |lab: Lab| async move {
                 let blocked = blocked_run(&lab, &subject, &fix).await;
                 let holds = this_run(&lab, &first, Some(&fix)).await.holds();
                 let mut fix = varied(&lab, &subject, failure, holds.then_some(first.run.failure), &fix).await;
                 fix.still_breaks.extend(blocked);
-                result.set(Some(fix));
-                if account == Account::Table {
+                if charge == Charge::BesideBudget {
                     lab.count_beside_budget();
                 }
+                (index, fix)
             }));
         }
-        self.all(parts, 0.0).await;
-        for (index, result) in results {
-            self.take_varied(index, result.get());
+        for (index, fix) in self.all(parts, 0.0).await {
+            self.take_varied(index, fix);
             self.judge_check(index);
         }
     }
 
-    fn take_varied(&mut self, index: usize, fix: Option<Fix>) {
-        let Some(mut fix) = fix else { return };
+    fn take_varied(&mut self, index: usize, mut fix: Fix) {
         let (goal, tried) = (&self.found.goals[fix.repairs], &mut self.found.tried[index]);
         let shares = fix.shares.zip(self.found.subject.shares());
         let is_worse = shares.is_some_and(|(after, before)| after.is_worse_than(&before, goal.run.failure));

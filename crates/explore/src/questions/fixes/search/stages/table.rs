@@ -84,17 +84,17 @@ impl Stages {
     /// Adds the rows of the varied fixes with a purpose, and searches the first remedy's cells. A fix that does not improve
     /// the first cell needs its other ones before it gets a row.
     pub(super) async fn extend_rows(&mut self, purpose: Purpose, is_first: bool) {
-        let (found, mut of_purpose) = (&self.found, self.found.chosen());
-        of_purpose.retain(|index| {
-            found.tried[*index].fix.as_ref().is_some_and(|fix| found.order().purpose(fix) == purpose)
-        });
+        let (found, mut listed) = (&self.found, self.found.chosen());
+        let has_purpose = |index: &&usize| {
+            found.tried[**index].fix.as_ref().is_some_and(|fix| found.order().purpose(fix) == purpose)
+        };
         let mut doubtful: Vec<_> =
-            of_purpose.iter().filter_map(|index| found.cells_without_gain(*index)).collect();
+            listed.iter().filter(has_purpose).filter_map(|index| found.cells_without_gain(*index)).collect();
         if !doubtful.is_empty() {
             doubtful.push(Arc::clone(&found.cells[0]));
             self.fill(&doubtful, 0.0).await;
         }
-        let (mut rows, mut listed) = (self.found.rows.clone(), self.found.chosen());
+        let mut rows = self.found.rows.clone();
         listed.retain(|index| self.found.cells_without_gain(*index).is_none());
         rows.extend(&self.found.order(), &listed, purpose, is_first);
         self.found.rows = rows;
