@@ -84,7 +84,7 @@ impl FixCell {
     }
 
     /// Returns a key that is greater for a worse result, whatever the failure.
-    pub(crate) fn severity(&self) -> [bool; 4] {
+    pub fn severity(&self) -> impl Ord + use<> {
         [self.fails(), self.is_reduced, self.is_at_risk(), !self.holds()]
     }
 

@@ -63,7 +63,7 @@ impl Answer {
         pairs.any(|(after, before)| {
             let has_no_more_work =
                 after.mark() == before.mark() && after.work.is_none() && before.work.is_some();
-            after.mark() < before.mark() || after.result < before.result || has_no_more_work
+            after.mark() < before.mark() || after.severity() < before.severity() || has_no_more_work
         })
     }
 

@@ -127,7 +127,7 @@ fn unneeded(goal: PlaygroundGoal, cards: &[RepairCard]) -> Vec<RepairCard> {
     let repair = RepairSearch::subject(&with_cards(goal, cards));
     let mut search = UnneededCardSearch::new(&repair, goal.cards).unwrap();
     while !search.advance(100) {}
-    search.result().to_vec()
+    search.result()
 }
 
 #[test]
