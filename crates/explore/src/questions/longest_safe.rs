@@ -183,11 +183,6 @@ impl LongestSafeSearch {
         self
     }
 
-    /// Returns the number of simulation steps of all runs so far.
-    pub fn cost(&self) -> u64 {
-        self.task.spent().steps
-    }
-
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
         self.task.advance(runs)

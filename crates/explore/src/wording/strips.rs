@@ -16,17 +16,6 @@ impl Strip {
     /// The words for the damage are those of the scenario's stores. Claims "whatever the start time" only if
     /// every value is proven.
     pub fn sentence(&self, scenario: &Scenario) -> String {
-        self.describe(scenario, false)
-    }
-
-    /// Returns the [sentence](Self::sentence) without amounts of damage, to stand beside a verdict. The runs of a
-    /// strip continue until they have settled, so their amounts can be higher than the verdict's. It also says
-    /// for which share stale writes are rejected.
-    pub fn caption(&self, scenario: &Scenario) -> String {
-        self.describe(scenario, true)
-    }
-
-    fn describe(&self, scenario: &Scenario, is_caption: bool) -> String {
         let (one, many) = names(&self.vary.path);
         let is_proven = self.intervals().iter().all(|interval| interval.proven);
         let examined = self.share_of(|interval| interval.assessment.is_some());
@@ -52,7 +41,7 @@ impl Strip {
             0.0 => (format!("{none} for the {many} tried."), 0.0),
             all if !has_store => (format!("Two workers work at once{}.", range(all)), 0.0),
             all => {
-                let (damage, part) = self.damage(scenario, !is_caption);
+                let (damage, part) = self.damage(scenario);
                 (format!("{}{}.", capitalised(&damage), range(part / examined)), all - part / examined)
             }
         };
@@ -63,10 +52,8 @@ impl Strip {
         let of = |availability| {
             share(&|interval| interval.tone() == Some(Tone::Fault) && interval.has(availability))
         };
-        let rejected = if is_caption { share(&Interval::rejects_stale_writes) } else { 0.0 };
         for (what, share) in [
             ("There is other damage", other_damage),
-            ("Stale writes occur and are rejected", rejected),
             ("Work is left unfinished", of(Availability::NoProgress)),
             ("The lock is stuck", of(Availability::Stuck)),
             ("The lock is lost", of(Availability::Lost)),
@@ -78,21 +65,9 @@ impl Strip {
         out.trim_start().to_owned()
     }
 
-    /// Says that a run without damage was luck, because other values do damage. `whose` names the
-    /// fault or setting, such as "A's pause".
-    pub fn luck(&self, scenario: &Scenario, whose: &str) -> String {
-        let (_, many) = names(&self.vary.path);
-        let nothing = match self.most(|verdict| verdict.duplicates) {
-            _ if self.lacks_store() => "No two workers worked at once".to_owned(),
-            0 => "No data was damaged".to_owned(),
-            _ => format!("Nothing was {} twice", effect(scenario).1),
-        };
-        format!("{nothing} this time, but it happens for other {many} of {whose}.")
-    }
-
     /// Describes the worst kind of damage, "invoices are charged more than once", and returns the share
     /// of values with it.
-    fn damage(&self, scenario: &Scenario, has_amount: bool) -> (String, f64) {
+    fn damage(&self, scenario: &Scenario) -> (String, f64) {
         let (effects, done) = effect(scenario);
         let kinds: [(Number, &str, String); 4] = [
             (|verdict| verdict.duplicates, effects, format!("{done} more than once")),
@@ -109,9 +84,7 @@ impl Strip {
         let all_alike =
             self.intervals().iter().filter(|one| is_so(one)).all(|one| number(&one.least) == most);
         let up_to = if all_alike { "" } else { "up to " };
-        let damage = if !has_amount {
-            format!("{noun} are {done}")
-        } else if self.most(|verdict| verdict.duplicates) > 0 {
+        let damage = if self.most(|verdict| verdict.duplicates) > 0 {
             // The verdict does not say how many different effects the duplicates repeat.
             let duplicates = if most == 1 { "duplicate" } else { "duplicates" };
             format!("{noun} are {done} ({up_to}{} {duplicates})", count(most))
@@ -190,10 +163,6 @@ mod tests {
             "{sentence}"
         );
         assert!(sentence.contains(" % of start times."), "{sentence}");
-        assert_eq!(
-            strip.luck(&scenario, "A's pause"),
-            "Nothing was charged twice this time, but it happens for other start times of A's pause."
-        );
     }
 
     #[test]
@@ -209,8 +178,8 @@ mod tests {
             strip("kleppmann-gc-pause", &[("fault.gc.for", "10.05s")], "fault.gc.at=0s..20s");
         let damaged = strip.share_of(|interval| interval.least.corrupting > 0);
         assert!(strip.share_of(|interval| interval.least.stale_accepted > 0) > 10.0 * damaged);
-        let caption = strip.caption(&scenario);
-        assert!(caption.contains(&percent(damaged)) && !caption.contains("accepted"), "{caption}");
+        let sentence = strip.sentence(&scenario);
+        assert!(sentence.contains(&percent(damaged)) && !sentence.contains("accepted"), "{sentence}");
     }
 
     #[test]

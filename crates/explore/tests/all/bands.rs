@@ -8,7 +8,7 @@ use explore::{
     RepairCard, Vary,
 };
 use kernel::Span;
-use scenario::{Band, Colour, Run, simulate};
+use scenario::{Band, Colour, Move, Run, simulate};
 
 fn story(name: &str) -> Document {
     Document::parse(scenario::story(name).unwrap().text).unwrap()
@@ -21,10 +21,14 @@ fn sized(document: &Document, fault: CommonFault, on: &str) -> FaultDrop {
 
 fn band(document: &Document, fault: CommonFault, on: &str) -> Band {
     let run = simulate(&document.scenario().unwrap());
-    let mut search =
-        BandSearch::of_drops(&run, vec![sized(document, fault, on)], Span::ZERO, run.scenario.duration.0);
+    let lane = DropLane::new(document, &run, PickedFault::Common(fault), run.topology.process(on)).unwrap();
+    let mut search = BandSearch::of_lanes(&run, vec![lane], Span::ZERO, run.scenario.duration.0);
     while !search.advance(100) {}
     search.bands().remove(0)
+}
+
+fn calm_colour() -> Option<Colour> {
+    Some(simulate(&story("playground").scenario().unwrap()).banner(Move::Opened).colour)
 }
 
 fn colour_at(band: &Band, seconds: u64) -> Option<Colour> {
@@ -45,7 +49,7 @@ fn a_pause_hurts_while_its_worker_holds_the_lock() {
     let band = band(&story("playground"), CommonFault::Pause, "A");
     assert_eq!(
         [2, 6, 10, 24].map(|at| colour_at(&band, at)),
-        [Some(Colour::Red), None, Some(Colour::Red), None]
+        [Some(Colour::Red), calm_colour(), Some(Colour::Red), calm_colour()]
     );
 }
 
@@ -53,7 +57,7 @@ fn a_pause_hurts_while_its_worker_holds_the_lock() {
 fn no_fault_of_a_replica_changes_the_colour() {
     for fault in [CommonFault::Pause, CommonFault::ClockSkew, CommonFault::Partition] {
         let band = band(&story("playground"), fault, "n2");
-        assert!(band.parts.iter().all(|part| part.colour.is_none()), "{fault:?}: {band:?}");
+        assert!(band.parts.iter().all(|part| part.colour == calm_colour()), "{fault:?}: {band:?}");
     }
 }
 

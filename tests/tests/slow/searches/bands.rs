@@ -1,7 +1,7 @@
 //! Bands against the banners of plain runs.
 
 use document::Document;
-use explore::{BandSearch, CommonFault, FaultDrop, PLAYGROUND, PickedFault, SafetySearch};
+use explore::{BandSearch, CommonFault, DropLane, PLAYGROUND, PickedFault, SafetySearch};
 use kernel::Span;
 use scenario::{Move, PAGE_CHAPTERS, simulate, stories, story};
 
@@ -26,15 +26,17 @@ fn a_drop_gives_the_colour_of_its_band_and_the_banner_of_its_preview() {
             let (now, duration) = (run.banner(Move::Opened).colour, run.scenario.duration.0);
             for fault in CommonFault::ALL {
                 let on = &run.topology.members[rng.below(run.topology.members.len() as u64) as usize].name;
-                let Ok(sized) = FaultDrop::new(&document, &run, PickedFault::Common(fault), on) else {
+                let Ok(lane) =
+                    DropLane::new(&document, &run, PickedFault::Common(fault), run.topology.process(on))
+                else {
                     continue;
                 };
-                let mut search = BandSearch::of_drops(&run, vec![sized.clone()], Span::ZERO, duration);
+                let mut search = BandSearch::of_lanes(&run, vec![lane.clone()], Span::ZERO, duration);
                 while !search.advance(100) {}
                 let band = &search.bands()[0];
                 for _ in 0..PLACES_PER_BAND {
                     let start = Span::from_millis(rng.below(duration.as_micros() / 1_000));
-                    let Ok(dropped) = sized.at(start) else { continue };
+                    let Ok(dropped) = lane.fault_at(start).at(start) else { continue };
                     let place = format!("{name}: {fault:?} of {on} at {start:?}");
                     let banner = simulate(&dropped.document.scenario().unwrap()).banner(Move::Opened);
                     let preview = dropped.preview.expect(&place);

@@ -33,7 +33,7 @@ pub struct Interval {
     pub least: Verdict,
     /// Highest value of each number of the verdict.
     pub most: Verdict,
-    /// Judgement of the settled runs; the worst one after [`Strip::outcomes`]. `None` for values that
+    /// Judgement of the settled runs; the worst one after [`Strip::tones`]. `None` for values that
     /// are invalid or not examined.
     pub assessment: Option<Assessment>,
 }
@@ -89,7 +89,7 @@ impl Interval {
     }
 
     /// Returns true if every run has a stale write, the stores reject all of them, and there is no damage.
-    pub(crate) fn rejects_stale_writes(&self) -> bool {
+    fn rejects_stale_writes(&self) -> bool {
         let is_harmless = self.known().is_some_and(|assessment| !assessment.is_unsafe);
         is_harmless && self.least.stale_rejected > 0 && self.most.stale_accepted == 0
     }
@@ -193,12 +193,6 @@ impl Strip {
         }
         merged.intervals = joined(&merged.intervals, Interval::is_like);
         Some(merged)
-    }
-
-    /// Returns the intervals with different outcomes, whatever the numbers of their verdicts. Such
-    /// an interval is proven if all of its parts are.
-    pub fn outcomes(&self) -> Vec<Interval> {
-        joined(&self.intervals, |one, next| one.outcome == next.outcome)
     }
 
     /// Returns a claim for each range of values with one known outcome.

@@ -5,7 +5,7 @@ mod samples;
 
 use document::{Document, Dur, FaultKey, Path, Problems, skip_invalid};
 use kernel::{ProcessId, SimTime, Span};
-use scenario::{Band, Colour, Move, Preview, Run, Trial, simulate};
+use scenario::{Band, Colour, Preview, Run, Trial, simulate};
 
 pub use self::pause_point::starts_after_checks;
 use self::samples::{Samples, Shown};
@@ -40,7 +40,6 @@ pub(crate) enum Shows {
     All,
     /// No run is [continued](Continued).
     AllWithinDuration,
-    OtherThan(Colour),
     /// As in the playground's banner, only a second charge is red.
     Attacks,
 }
@@ -129,7 +128,6 @@ impl Row {
             return Some(Shown { colour: Some(Colour::Amber), label: "too long to judge".to_owned() });
         };
         let colour = match (shows, preview.colour) {
-            (Shows::OtherThan(now), colour) if colour == now => return None,
             (Shows::Attacks, Colour::Red) if !preview.has_duplicates => Colour::Amber,
             (_, colour) => colour,
         };
@@ -157,16 +155,6 @@ pub struct BandSearch {
 }
 
 impl BandSearch {
-    /// Starts a band for each of these faults, with the name of its process. `run` is the run without them. Starts that
-    /// leave its colour as it is remain empty.
-    pub fn of_drops(run: &Run, drops: Vec<FaultDrop>, from: Span, to: Span) -> Self {
-        let row = |sized: FaultDrop| Row::of_drops(run.name(sized.process()), run, sized.into(), from, to);
-        Self {
-            rows: drops.into_iter().map(row).collect(),
-            shows: Shows::OtherThan(run.banner(Move::Opened).colour),
-        }
-    }
-
     /// Starts one band with every value of a duration, such as the start of a fault. Its name is the duration's path.
     /// A pause gets `point = "before-send"` at the [starts](starts_after_checks) `after_checks`.
     ///

@@ -84,10 +84,6 @@ impl FaultDrop {
         self.process
     }
 
-    pub const fn kind(&self) -> FaultKind {
-        self.fault.form.kind()
-    }
-
     /// Returns zero for a fault that happens at an instant.
     pub fn length(&self) -> Span {
         self.fault.length.unwrap_or_default()

@@ -66,9 +66,3 @@ impl DropLane {
         self.drops.iter().map(|(_, sized)| sized.process())
     }
 }
-
-impl From<FaultDrop> for DropLane {
-    fn from(sized: FaultDrop) -> Self {
-        Self { process: Some(sized.process()), drops: vec![(Span::ZERO, sized)] }
-    }
-}

@@ -4,7 +4,7 @@ use document::Document;
 use document::text::{capitalised, rounded_length};
 use kernel::Span;
 use scenario::link::Link;
-use scenario::{Availability, Data, Tone};
+use scenario::{Availability, Data};
 use serde_json::{Value, json};
 
 use crate::kit::mark::Mark;
@@ -56,17 +56,6 @@ impl Cell {
             return (format!("idle {time}"), time);
         };
         (long.to_owned(), short.to_owned())
-    }
-
-    /// Returns the tone. It is never [`Tone::Good`], because the starts are sampled.
-    pub fn tone(&self) -> Tone {
-        if self.is_unsafe() {
-            Tone::Bad
-        } else if self.is_intact() && self.availability < Availability::Stuck {
-            Tone::Plain
-        } else {
-            Tone::Fault
-        }
     }
 
     /// Returns the result in sentences.
