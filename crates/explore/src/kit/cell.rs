@@ -129,7 +129,7 @@ impl FixCell {
     }
 }
 
-/// Until it is [finished](FixCell::finished), a cell has only the changes that follow those of its remedy.
+/// Until it is `finished`, a cell has only the changes that follow those of its remedy.
 impl FixCell {
     pub(crate) const fn untried(failure: Failure) -> Self {
         Self {
