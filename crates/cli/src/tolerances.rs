@@ -7,7 +7,7 @@ use document::hint;
 use explore::{Extent, Figure, Limit, Margin, Tolerance, ToleranceSearch, Tolerances};
 
 use crate::CommandOutcome;
-use crate::all_cores::finish;
+use crate::all_cores::finish_round;
 use crate::args::{ConfigurationArgs, Format, ScenarioArgs, TolerancesArgs};
 use crate::output::print;
 use crate::scenarios::{NamedDocument, changed, load_changed, problems_error};
@@ -18,7 +18,7 @@ pub(crate) fn tolerances(args: &TolerancesArgs) -> Result<CommandOutcome> {
     let figures = args.run.as_ref().map_or(&Figure::ALL[..], std::slice::from_ref);
     let search = ToleranceSearch::of_figures(&document, figures, explore::Effort::Full);
     let mut search = search.map_err(|problems| problems_error(&name, &problems))?;
-    finish(search.parts())?;
+    while finish_round(search.parts())? {}
     let sheet = search.result();
     match (&sheet.figures[..], args.format) {
         ([Tolerance { run: Some(run), .. }], _) => print(&run.to_toml())?,

@@ -41,18 +41,3 @@ impl Bisection {
         self.end
     }
 }
-
-/// Runs a [`Bisection`] to its end, or to the first error of `test`.
-pub(crate) fn bisect<E>(
-    range: (u64, u64),
-    guess: Option<(u64, u64)>,
-    test: &mut Test<'_, E>,
-) -> Result<u64, E> {
-    let mut bisection = Bisection::new(range, guess);
-    while let Some((value, open)) = bisection.next() {
-        bisection.note(test(value, open)?);
-    }
-    Ok(bisection.first())
-}
-
-type Test<'a, E> = dyn FnMut(u64, Steps) -> Result<(bool, Steps), E> + 'a;

@@ -94,7 +94,9 @@ fn latency_lasts_until_the_client_gives_up() {
 fn parts_in_any_order_give_the_same_sheet() {
     let document = preset("postgres-row", &[]);
     let mut search = ToleranceSearch::new(&document).unwrap();
-    assert!(search.parts().into_iter().rev().all(|part| part.advance(u64::MAX)));
+    while let Some(last) = search.parts().pop() {
+        assert!(last.advance(u64::MAX));
+    }
     assert_eq!(search.result(), Tolerances::of(&document).unwrap());
 }
 

@@ -63,14 +63,8 @@ fn a_fence_that_is_raised_first_has_no_risk_but_the_repeated_write() {
 }
 
 #[test]
-fn a_search_that_has_found_a_long_pause_can_be_restored() {
-    let start =
-        || ToleranceSearch::of_figures(&job(LAPSING, CLAIM), &[Figure::RiskPause], Effort::Full).unwrap();
-    let (mut search, mut restored) = (start(), start());
-    search.advance(u64::MAX);
-    restored.restore(&search.save()).unwrap();
-    assert_eq!(restored.result(), search.result());
-    assert!(search.result().time(Figure::RiskPause) > Some(Span::from_secs(60)));
+fn a_pause_that_outlasts_a_fence_is_a_risk() {
+    assert!(seconds(&sheet(&job(LAPSING, CLAIM), &[Figure::RiskPause]), Figure::RiskPause) > 60.0);
 }
 
 /// With a much faster clock, the successor writes before the holder does, and the store rejects the stale write.

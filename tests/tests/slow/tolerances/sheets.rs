@@ -79,22 +79,15 @@ fn a_limit_on_renewals_shortens_only_the_job() {
 }
 
 #[test]
-fn a_search_in_slices_elsewhere_gives_the_same_sheet() {
+fn a_search_in_slices_gives_the_same_sheet() {
     let (document, figures) = (preset("redis", &[]), [Figure::OutageSilent, Figure::TakeoverStop]);
-    let new = |document: &Document| ToleranceSearch::of_figures(document, &figures, Effort::Full).unwrap();
-    let (mut here, mut outages) = (new(&document), Vec::new());
-    while !here.is_over() {
-        let mut there = new(&Document::parse(&document.to_toml()).unwrap());
-        there.restore(&here.save()).unwrap();
-        there.advance(37);
-        here.restore(&there.save().to_string().parse().unwrap()).unwrap();
-        outages.extend(here.result().time(Figure::OutageSilent));
+    let mut search = ToleranceSearch::of_figures(&document, &figures, Effort::Full).unwrap();
+    let mut outages = Vec::new();
+    while !search.advance(37) {
+        outages.extend(search.result().time(Figure::OutageSilent));
     }
-    assert_eq!(here.result(), sheet(&document, &figures));
+    assert_eq!(search.result(), sheet(&document, &figures));
     assert!(outages.len() > 2 && outages.is_sorted_by(|one: &Span, next| one >= next));
-    for wrong in ["null", "[]", "[1, 2]"] {
-        assert_eq!(here.restore(&wrong.parse().unwrap()), None);
-    }
 }
 
 #[test]

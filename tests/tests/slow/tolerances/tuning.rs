@@ -76,12 +76,9 @@ fn round_settings_come_before_the_shortest_that_survive() {
     let (document, goals) =
         (preset("controller-runtime", &[]), goals(&["outage=30s", "latency=8s"], Some(90)));
     let mut search = TuneSearch::new(&document, &goals).unwrap();
-    let mut elsewhere = search.clone();
-    while !elsewhere.advance(1_500) {
-        search.restore(&elsewhere.save()).unwrap();
+    while !search.advance(1_500) {
         assert_eq!(search.result(), None);
     }
-    search.restore(&elsewhere.save()).unwrap();
     let tuning = search.result().unwrap();
     let values: Vec<&[Span]> = tuning.proposals.iter().map(|proposal| &proposal.values[..]).collect();
     assert_eq!(values, [secs([50, 35, 2]), secs([40, 31, 1])]);

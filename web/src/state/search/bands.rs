@@ -134,7 +134,7 @@ fn report(bands: Vec<Band>, further_attack: Option<String>) -> Report {
 }
 
 impl Search for BandSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -148,7 +148,7 @@ impl Search for BandSearch {
 }
 
 impl Search for AttackRows {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 

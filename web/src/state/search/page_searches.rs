@@ -66,7 +66,7 @@ pub(crate) fn cell_search(table: &LockTable, place: usize) -> CellSearch {
 
 /// The answer to a question that needs only a few runs.
 impl Search for Option<Report> {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         true
     }
     fn report(&mut self, _: Moment) -> Option<Report> {
@@ -75,7 +75,7 @@ impl Search for Option<Report> {
 }
 
 impl Search for CellSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -85,7 +85,7 @@ impl Search for CellSearch {
 }
 
 impl Search for CounterexampleSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -99,7 +99,7 @@ impl Search for CounterexampleSearch {
 }
 
 impl Search for StripSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -109,7 +109,7 @@ impl Search for StripSearch {
 }
 
 impl Search for RepairSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -139,7 +139,7 @@ impl Search for RepairSearch {
 }
 
 impl Search for UnneededCardSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -150,7 +150,7 @@ impl Search for UnneededCardSearch {
 
 impl Search for Drawing {
     /// `finish` meets an error again, and reports it.
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance().unwrap_or(true)
     }
 

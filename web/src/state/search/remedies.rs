@@ -54,7 +54,7 @@ impl RemedySearch {
 }
 
 impl Search for RemedySearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.search.advance(1)
     }
 

@@ -21,8 +21,8 @@ const REPORT_EVERY_MAX_MS: f64 = 1_000.0;
 
 /// A task that has begun.
 pub(super) trait Search {
-    /// Runs at least one simulation, within a slice of this many milliseconds. Returns true if the search is over.
-    fn step(&mut self, slice_ms: f64) -> bool;
+    /// Runs at least one simulation. Returns true if the search is over.
+    fn step(&mut self) -> bool;
     /// Returns the progress from 0 to 1.
     fn share_done(&self) -> f64 {
         0.0
@@ -127,7 +127,7 @@ fn advance(search: &mut dyn Search, slice_ms: f64) -> bool {
     let start = now();
     let mut before = start;
     loop {
-        let is_over = search.step(slice_ms);
+        let is_over = search.step();
         let after = now();
         // The next simulation probably takes as long as this one.
         if is_over || after - start + (after - before) > slice_ms {
@@ -144,7 +144,7 @@ struct OtherFaultStages {
 }
 
 impl Search for OtherFaultStages {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.search.advance(1)
     }
 
@@ -168,7 +168,7 @@ impl Search for OtherFaultStages {
 }
 
 impl Search for ToleranceSearch {
-    fn step(&mut self, _: f64) -> bool {
+    fn step(&mut self) -> bool {
         self.advance(1)
     }
 
@@ -181,11 +181,9 @@ impl Search for ToleranceSearch {
     }
 }
 
-// These two rebuild their plan in each call, which takes longer than a simulation.
-
 impl Search for TuneSearch {
-    fn step(&mut self, slice_ms: f64) -> bool {
-        self.advance(slice_ms as u64 / 2)
+    fn step(&mut self) -> bool {
+        self.advance(1)
     }
 
     fn share_done(&self) -> f64 {
@@ -201,8 +199,8 @@ impl Search for TuneSearch {
 }
 
 impl Search for TradeOffSearch {
-    fn step(&mut self, slice_ms: f64) -> bool {
-        self.advance(slice_ms as u64 / 2)
+    fn step(&mut self) -> bool {
+        self.advance(1)
     }
 
     fn report(&mut self, moment: Moment) -> Option<Report> {

@@ -4,6 +4,7 @@
 //! allows it. So a page can show the progress, and cancels a search by dropping it. Independent [parts](Lab::all) get their
 //! budgets before any of them begins, so that neither their order nor their threads can change a result.
 
+mod cases;
 mod task;
 
 use std::sync::Arc;

@@ -6,30 +6,18 @@ use document::model::{Crash, FailureMode, Fault, Scenario};
 use super::Cost;
 use crate::kit::claim::{Extent, LeftOut};
 use crate::kit::lab::Lab;
-use crate::questions::tolerances::{Effort, Figure, Limit, Tolerance, ToleranceSearch};
+use crate::questions::tolerances::{Effort, Figure, Limit, Sheet, Tolerance};
 
 /// Searches the longest takeover after a crash; `None` if the document has no data sheet. Once it has a value, it ends with
 /// the budget.
 pub(super) async fn takeover(lab: Lab, document: Option<Document>) -> Option<Tolerance> {
-    let document = document?;
-    let start = |effort| ToleranceSearch::of_figures(&document, &[Figure::TakeoverCrash], effort).ok();
-    let mut search = start(Effort::Quick)?;
-    finish(&lab, &mut search).await;
+    let (sheet, figure) = (Sheet::of(&document?).ok()?, Figure::TakeoverCrash);
+    sheet.search_one(&lab, figure, Effort::Quick).await;
     // More samples cannot change a proven value.
-    if !lab.is_spent() && !search.result().figures.pop()?.proven {
-        let quick = std::mem::replace(&mut search, start(Effort::Full)?);
-        search.reuse(&quick);
-        finish(&lab, &mut search).await;
+    if !lab.is_spent() && !sheet.result(&[figure]).figures.pop()?.proven {
+        sheet.search_one(&lab, figure, Effort::Full).await;
     }
-    search.result().figures.pop()
-}
-
-async fn finish(lab: &Lab, search: &mut ToleranceSearch) {
-    while !(search.is_over() || (search.has_first_figures() && lab.is_spent())) {
-        lab.turn().await;
-        search.advance(1);
-        lab.count(search.work().minus(lab.spent()));
-    }
+    sheet.result(&[figure]).figures.pop()
 }
 
 /// Returns a cost with the takeover of the sheet. Where the sheet has no value, the estimate stays.

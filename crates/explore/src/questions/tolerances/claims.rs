@@ -3,8 +3,8 @@
 use document::model::Client;
 use document::{Path, WorkerKey};
 
-use super::experiment::Experiment;
-use super::worst_case::{Stage, WorstCase};
+use super::experiment::{Experiment, Stop};
+use super::worst_case::WorstCase;
 use super::{Figure, FigureGroup, Limit, Tolerance};
 use crate::kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
@@ -44,13 +44,13 @@ impl WorstCase {
             figure: experiment.figure,
             limit,
             proven: is_proven && experiment.is_argued,
-            is_final: self.stage >= Stage::Done,
+            is_final: self.end.is_some(),
             shortest: shortest.filter(|_| is_takeover && matches!(limit, Limit::At(_))),
             run: worst.and_then(|worst| experiment.document(&worst, is_extended).ok()),
             shown: longest.map(|run| run.time).or(worst.map(|run| span(run.size))).map(Extent::Time),
             assumes: self.is_decided_by_timeout(limit).then_some("renew.timeout"),
             claim: None,
-            is_invalid: self.stage == Stage::Invalid,
+            is_invalid: self.end == Some(Err(Stop::Invalid)),
             repeats_after: None,
         };
         tolerance.claim = self.claim(&tolerance);
@@ -93,12 +93,12 @@ impl WorstCase {
             witness: tolerance.run.clone().map(|run| Witness::Document(Box::new(run))),
             left_out: self.left_out(tolerance),
             conditions: self.experiment.conditions(),
-            ..Claim::new(scope, statement, Basis::of(tolerance.proven, self.experiment.runs))
+            ..Claim::new(scope, statement, Basis::of(tolerance.proven, self.experiment.work.runs))
         })
     }
 
     fn left_out(&self, tolerance: &Tolerance) -> Vec<LeftOut> {
-        let Experiment { configuration, steady, figure, variants, .. } = &self.experiment;
+        let Experiment { configuration, figure, variants, restart_loses_lock, .. } = &self.experiment;
         let (client, figure, group) = (configuration.client(), *figure, figure.group());
         let candidate = Client::of(&configuration.scenario, &configuration.candidate);
         let is_outage = matches!(figure, Figure::OutageRefused | Figure::OutageSilent);
@@ -109,7 +109,7 @@ impl WorstCase {
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
         let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key));
         let all = [
-            (is_outage, LeftOut::Restart { loses_lock: steady.restart_loses_lock }),
+            (is_outage, LeftOut::Restart { loses_lock: *restart_loses_lock }),
             (figure == Figure::OutageSilent && client.retransmit, LeftOut::TcpBackoff),
             (times_out && client.has_assumed_timeout(), assumed("renew.timeout")),
             (is_outage && client.has_assumed_retry(), assumed("renew.retry")),

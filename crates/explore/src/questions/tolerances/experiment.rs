@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
-use document::model::Worker;
+use document::model::{Scenario, Worker};
 use document::product::FixedBehavior;
-use document::{Document, FaultKey, Path, limits};
-use kernel::Span;
+use document::{FaultKey, Path, Problem, Problems, limits};
+use kernel::{Region, Span, observe};
 use scenario::{Judged, Trial, Unsettled};
 
 use super::configuration::Configuration;
 use super::edits::text;
 use super::steady::{Steady, millis};
 use super::variants::{Variants, last_start};
-use super::worst_case::{Stage, whole_seconds};
+use super::worst_case::whole_seconds;
 use super::{Figure, FigureGroup};
-use crate::kit::search::OVERHEAD;
+use crate::kit::lab::Lab;
+use crate::kit::search::Work;
 use crate::kit::timed_fault::span;
 
 /// Time for which the server of a failover is down.
@@ -62,6 +63,31 @@ impl Probe {
     }
 }
 
+/// The reason for which the search for a figure ends early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stop {
+    /// No run can be worse than the known one.
+    Worst,
+    /// The lab has no budget left.
+    Spent,
+    /// A run had too many events.
+    CutShort,
+    /// The scenario of a run was invalid.
+    Invalid,
+}
+
+impl From<Problem> for Stop {
+    fn from(_: Problem) -> Self {
+        Self::Invalid
+    }
+}
+
+impl From<Problems> for Stop {
+    fn from(_: Problems) -> Self {
+        Self::Invalid
+    }
+}
+
 /// The scenario of a figure that is no risk.
 #[derive(Clone, Debug)]
 pub(super) struct Experiment {
@@ -72,14 +98,33 @@ pub(super) struct Experiment {
     pub(super) is_argued: bool,
     /// The user's scenario, if its runs can differ from those of the small one.
     pub(super) variants: Option<Arc<Variants>>,
-    /// Simulations and their steps so far.
-    pub(super) runs: u64,
-    pub(super) cost: u64,
+    /// True if the holder loses its lock when all servers restart right after the grant.
+    pub(super) restart_loses_lock: bool,
+    pub(super) work: Work,
     /// A bit for each [target](Probe::target) with which a holder has lost the lock.
     pub(super) losing_targets: u64,
 }
 
 impl Experiment {
+    pub(super) fn new(
+        configuration: Arc<Configuration>,
+        steady: Steady,
+        figure: Figure,
+        is_argued: bool,
+    ) -> Self {
+        let work = Work::default();
+        Self {
+            configuration,
+            steady,
+            figure,
+            is_argued,
+            variants: None,
+            restart_loses_lock: false,
+            work,
+            losing_targets: 0,
+        }
+    }
+
     pub(super) fn applies(&self) -> bool {
         let (configuration, Steady { is_exclusive, is_kept, overlaps, .. }) =
             (&self.configuration, self.steady);
@@ -153,36 +198,63 @@ impl Experiment {
         })
     }
 
-    pub(super) fn judge(&mut self, probe: &Probe, is_extended: bool, varies: bool) -> Result<Judged, Stage> {
-        let document = self.document(probe, is_extended).map_err(|_| Stage::Invalid)?;
-        let run = self.judge_document(&document, varies)?;
-        self.losing_targets |= u64::from(run.losses > 0) << probe.target;
-        Ok(run)
+    /// Asks the lab for a run, and counts it.
+    pub(super) async fn ask<T>(
+        &mut self,
+        lab: &Lab,
+        run: impl FnOnce(&Self) -> Result<(T, u64), Stop>,
+    ) -> Result<T, Stop> {
+        let counted = || {
+            let result = run(self).map(|(answer, steps)| (answer, Work::of_run(steps)));
+            let work = result.as_ref().map_or_else(|_| Work::default(), |(_, work)| *work);
+            Some((result, work))
+        };
+        let (answer, work) = lab.ask(counted).await.ok_or(Stop::Spent)??;
+        self.work = self.work.plus(work);
+        Ok(answer)
     }
 
-    fn judge_document(&mut self, document: &Document, varies: bool) -> Result<Judged, Stage> {
-        let start = Path::fault("fault", FaultKey::AT);
-        let scenario = if varies { document.scenario_varying(&start) } else { document.scenario() };
-        let judged = Trial::new(&scenario.map_err(|_| Stage::Invalid)?).judge();
-        (self.runs, self.cost) = (self.runs + 1, self.cost + judged.steps + OVERHEAD);
-        let is_cut_short = judged.assessment.unsettled == Some(Unsettled::TooManyEvents);
-        if is_cut_short { Err(Stage::CutShort) } else { Ok(judged) }
+    pub(super) async fn judge(
+        &mut self,
+        lab: &Lab,
+        probe: &Probe,
+        is_extended: bool,
+    ) -> Result<Judged, Stop> {
+        let run = self.ask(lab, |this| judged(this.document(probe, is_extended)?.scenario()?)).await?;
+        self.noted(probe, run)
     }
 
-    /// Returns true if the holder loses the lock. If the start of the fault `varies`,
-    /// [`kernel::observe`] finds the starts with the same result.
-    pub(super) fn fails(&mut self, probe: &Probe, varies: bool) -> Result<bool, Stage> {
-        let run = self.judge(probe, false, varies)?;
+    /// Returns true if the holder loses the lock.
+    pub(super) async fn fails(&mut self, lab: &Lab, probe: &Probe) -> Result<bool, Stop> {
+        let run = self.judge(lab, probe, false).await?;
         Ok(self.has_failure(&run))
+    }
+
+    /// Does the same, and also returns the starts of the fault with the same result.
+    pub(super) async fn fails_around(&mut self, lab: &Lab, probe: &Probe) -> Result<(bool, Region), Stop> {
+        let observed = |this: &Self| {
+            let (document, start) = (this.document(probe, false)?, Path::fault("fault", FaultKey::AT));
+            let (result, region) = observe(|| judged(document.scenario_varying(&start)?));
+            result.map(|(run, steps)| ((run, region), steps))
+        };
+        let (run, region) = self.ask(lab, observed).await?;
+        let run = self.noted(probe, run)?;
+        Ok((self.has_failure(&run), region))
     }
 
     /// Returns true if a run of the user's scenario fails without its fault as well, because it is longer than the document.
-    pub(super) fn fails_anyway(&mut self, probe: &Probe) -> Result<bool, Stage> {
+    pub(super) async fn fails_anyway(&mut self, lab: &Lab, probe: &Probe) -> Result<bool, Stop> {
         let Some(variant) = self.variant(probe) else { return Ok(false) };
         let mut document = variant.document.clone();
-        document.set("duration", &text(self.duration(probe, false))).map_err(|_| Stage::Invalid)?;
-        let run = self.judge_document(&document, false)?;
-        Ok(self.has_failure(&run))
+        document.set("duration", &text(self.duration(probe, false)))?;
+        let run = self.ask(lab, |_| judged(document.scenario()?)).await?;
+        Ok(self.has_failure(&complete(run)?))
+    }
+
+    /// Keeps the target of a probe whose holder has lost the lock.
+    fn noted(&mut self, probe: &Probe, run: Judged) -> Result<Judged, Stop> {
+        self.losing_targets |= u64::from(run.losses > 0) << probe.target;
+        complete(run)
     }
 
     pub(super) fn has_failure(&self, run: &Judged) -> bool {
@@ -192,4 +264,13 @@ impl Experiment {
             FigureGroup::Takeover | FigureGroup::Risk => false,
         }
     }
+}
+
+fn judged(scenario: Scenario) -> Result<(Judged, u64), Stop> {
+    let run = Trial::new(&scenario).judge();
+    Ok((run, run.steps))
+}
+
+fn complete(run: Judged) -> Result<Judged, Stop> {
+    if run.assessment.unsettled == Some(Unsettled::TooManyEvents) { Err(Stop::CutShort) } else { Ok(run) }
 }

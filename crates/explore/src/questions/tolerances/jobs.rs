@@ -1,12 +1,16 @@
 //! The documents in which the risks are sought.
 
+use std::sync::Arc;
+
 use document::model::{Scenario, Wait, Worker, any_step};
 use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
 use kernel::Span;
 
 use super::Configuration;
 use super::edits::{remove, set, text};
+use crate::kit::sweep::Survey;
 use crate::kit::trial::add;
+use crate::questions::locks::OwnLock;
 
 /// Number of writes in one period of renewals, or in a job without renewals.
 const WRITES: u64 = 8;
@@ -14,9 +18,26 @@ const WRITES_MAX: u64 = 200;
 /// Attempts during one lease of a worker that would skip its run.
 const POLLS: u64 = 200;
 
+/// The surveys that all risks sweep.
+#[derive(Debug)]
+pub(super) struct Jobs {
+    pub(super) surveys: Vec<Arc<Survey>>,
+    /// True if the first job has no survey.
+    pub(super) is_invalid: bool,
+}
+
+impl Jobs {
+    /// Takes a few simulations for each job.
+    pub(super) fn of(configuration: &Configuration, document: &Document) -> Self {
+        let survey = |job: &Document| OwnLock::of(job).map(|own| Arc::clone(own.survey()));
+        let all: Vec<_> = configuration.jobs(document).iter().map(survey).collect();
+        Self { is_invalid: all[0].is_none(), surveys: all.into_iter().flatten().collect() }
+    }
+}
+
 impl Configuration {
     /// Returns the user's document as it is written, and then those that can show more. A preset has no job of its own.
-    pub(super) fn jobs(&self, document: &Document) -> Vec<Document> {
+    fn jobs(&self, document: &Document) -> Vec<Document> {
         let mut all = Vec::new();
         if self.has_any_job || self.stores().is_empty() {
             let steady =

@@ -6,7 +6,8 @@
 //! when the result holds for all of them. `argued` lists the keys with which it then holds for the document as well.
 //! With other keys, `own_runs` also puts the fault into the document and its `variants`.
 //!
-//! The risks have no small scenario: `risk` sweeps the document's own `jobs` with the faults of the table of locks.
+//! The risks have no small scenario: `risk_search` sweeps the document's own `jobs` with the faults of the table of locks.
+//! A `sheet` keeps all that is known about one document, so that no figure is searched twice.
 
 mod argued;
 mod bounds;
@@ -19,8 +20,10 @@ mod jobs;
 mod own_runs;
 mod phases;
 mod risk;
+mod risk_search;
 mod schedule;
 mod search;
+mod sheet;
 mod steady;
 mod times;
 mod variants;
@@ -37,8 +40,18 @@ use scenario::link::Link;
 pub(crate) use self::configuration::Configuration;
 pub(crate) use self::experiment::FAILOVER;
 pub use self::figure::{Figure, FigureGroup};
-pub use self::search::{Effort, ToleranceSearch};
+pub use self::search::ToleranceSearch;
+pub(crate) use self::sheet::Sheet;
 use crate::kit::claim::{Claim, Extent};
+
+/// Thoroughness of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effort {
+    /// Only the first faults: about 25 simulations for each figure.
+    Quick,
+    /// Also every start, many seeds and phases, and the user's own programs.
+    Full,
+}
 
 /// The data sheet of a configuration.
 #[derive(Clone, Debug, PartialEq)]

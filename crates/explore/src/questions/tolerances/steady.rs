@@ -2,7 +2,7 @@
 
 use document::limits::HORIZON_MAX;
 use document::model::Wait;
-use document::{Document, Problems};
+use document::{Document, Problem, Problems};
 use kernel::{RecordKind, STEP_MICROS, SimTime, Span};
 use scenario::{Group, Run, Simulation, Trial};
 
@@ -22,6 +22,8 @@ pub(crate) struct Steady {
     pub(super) first_start: u64,
     /// Last whole millisecond before the holder learns of its grant.
     pub(super) before_grant: u64,
+    /// First whole millisecond after that.
+    acquired: u64,
     /// Instant at which the holder sends a renewal, or gets a lease that it does not renew.
     pub(super) renewal: u64,
     /// Time until the next renewal. Faults begin within it.
@@ -34,8 +36,6 @@ pub(crate) struct Steady {
     pub(crate) is_kept: bool,
     /// True if two workers act at once.
     pub(crate) overlaps: bool,
-    /// True if the holder loses its lock when all servers restart right after the grant.
-    pub(super) restart_loses_lock: bool,
     pub(super) requests: Option<Requests>,
 }
 
@@ -44,21 +44,10 @@ pub(super) fn millis(span: Span) -> u64 {
 }
 
 impl Steady {
-    /// Makes the run, and one `with_restart` of the servers.
-    pub(super) fn of(
-        configuration: &Configuration,
-        document: &Document,
-        with_restart: bool,
-    ) -> Result<Self, Problems> {
-        let lease = configuration.lease();
-        let every = Some(configuration.client().every).filter(|every| *every > Span::ZERO);
-        let every = every.unwrap_or(Span::from_secs(10)).min(configuration.free_after());
-        let start = configuration.round_trip().times(10) + Span::from_millis(1);
-        let duration = start + lease.unwrap_or_default().times(4).max(every.times(8));
-        let probe = Probe { candidate: millis(start), ..Probe::FIRST };
-        let mut small = configuration.small(&probe, duration.min(HORIZON_MAX), None)?;
-        configuration.renew_for_ever(&mut small)?;
-        let scenario = small.scenario()?;
+    /// Makes the run.
+    pub(super) fn of(configuration: &Configuration, document: &Document) -> Result<Self, Problems> {
+        let (lease, every) = (configuration.lease(), renewal_interval(configuration));
+        let scenario = without_fault(configuration)?.scenario()?;
         let mut simulation = Simulation::with_budget(&scenario, STEPS_MAX);
         simulation.advance(u64::MAX);
         let run = simulation.finish();
@@ -99,12 +88,9 @@ impl Steady {
         let late = first.filter(|first| configuration.renews() && *first > period);
         let (renewal, period) =
             late.map_or((renewal, period), |first| (acquired, first.saturating_sub(acquired).max(2)));
-        let servers = configuration.scenario.lock.nodes().to_vec();
-        NewFault { form: Form::Crash, on: servers, other_side: Vec::new(), length: Some(span(1)) }
-            .add_to(&mut small, span(acquired))?;
         Ok(Self {
             before_grant: millis(belief.from.since(SimTime::ZERO).saturating_sub(Span::from_micros(1))),
-            restart_loses_lock: with_restart && is_kept && Trial::new(&small.scenario()?).judge().losses > 0,
+            acquired,
             first_start: (2 * acquired).min(renewal),
             renewal,
             period,
@@ -115,6 +101,34 @@ impl Steady {
             requests,
         })
     }
+
+    /// Returns true if the holder loses its lock when all servers restart right after the grant. Makes that run.
+    pub(super) fn restart_loses_lock(&self, configuration: &Configuration) -> bool {
+        let on = configuration.scenario.lock.nodes().to_vec();
+        let restart = NewFault { form: Form::Crash, on, other_side: Vec::new(), length: Some(span(1)) };
+        let scenario = without_fault(configuration).ok().filter(|_| self.is_kept).and_then(|mut small| {
+            restart.add_to(&mut small, span(self.acquired)).ok()?;
+            small.scenario().ok()
+        });
+        scenario.is_some_and(|scenario| Trial::new(&scenario).judge().losses > 0)
+    }
+}
+
+/// Returns the time between two renewals, or one that stands for it.
+fn renewal_interval(configuration: &Configuration) -> Span {
+    let every = Some(configuration.client().every).filter(|every| *every > Span::ZERO);
+    every.unwrap_or(Span::from_secs(10)).min(configuration.free_after())
+}
+
+/// Returns the small scenario that lasts for four leases and eight renewals.
+fn without_fault(configuration: &Configuration) -> Result<Document, Problem> {
+    let start = configuration.round_trip().times(10) + Span::from_millis(1);
+    let leases = configuration.lease().unwrap_or_default().times(4);
+    let duration = start + leases.max(renewal_interval(configuration).times(8));
+    let probe = Probe { candidate: millis(start), ..Probe::FIRST };
+    let mut small = configuration.small(&probe, duration.min(HORIZON_MAX), None)?;
+    configuration.renew_for_ever(&mut small)?;
+    Ok(small)
 }
 
 /// Returns the number of further renewals that must pass before a fault, so that a candidate that starts at `first_start`

@@ -4,9 +4,8 @@ use kernel::{SimTime, Span};
 use scenario::Run;
 
 use super::Figure;
-use super::experiment::{Experiment, Probe};
-use super::worst_case::Stage;
-use crate::kit::search::OVERHEAD;
+use super::experiment::{Experiment, Probe, Stop};
+use crate::kit::lab::Lab;
 use crate::kit::timed_fault::span;
 
 /// A takeover or an overlap.
@@ -33,11 +32,11 @@ struct Reading {
 
 impl Experiment {
     /// Returns the takeover or the overlap of a run. An overlap of at most `ended` is known to end by itself.
-    pub(super) fn time(&mut self, probe: &Probe, ended: Span) -> Result<Measured, Stage> {
+    pub(super) async fn time(&mut self, lab: &Lab, probe: &Probe, ended: Span) -> Result<Measured, Stop> {
         let is_overlap = self.figure == Figure::Overlap;
-        let usual = self.read(probe, false)?;
+        let usual = self.read(lab, probe, false).await?;
         let may_grow = if is_overlap { usual.time > ended } else { usual.ends_idle };
-        let longer = if may_grow { self.read(probe, true)? } else { usual };
+        let longer = if may_grow { self.read(lab, probe, true).await? } else { usual };
         // If nobody has taken over before the latest failover, a later one would take longer still.
         let waits_for_failover = self.figure == Figure::TakeoverFailover
             && probe.size == self.size_max()
@@ -50,21 +49,22 @@ impl Experiment {
 
     /// Simulates a probe. The idle time is the takeover only after a crash in the small scenario: a holder works while it
     /// stops, nobody waits between two runs of a schedule, and the user's programs can leave the lock unused.
-    fn read(&mut self, probe: &Probe, is_extended: bool) -> Result<Reading, Stage> {
+    async fn read(&mut self, lab: &Lab, probe: &Probe, is_extended: bool) -> Result<Reading, Stop> {
         let is_overlap = self.figure == Figure::Overlap;
         let is_idle_time =
             probe.own.is_none() && self.schedule().is_none() && self.figure != Figure::TakeoverStop;
         if is_overlap || is_idle_time {
-            let run = self.judge(probe, is_extended, false)?;
+            let run = self.judge(lab, probe, is_extended).await?;
             let time = if is_overlap { run.verdict.concurrent_work } else { run.longest_idle };
             return Ok(Reading { time, idle: run.longest_idle, ends_idle: run.ends_idle, end: run.end });
         }
-        let scenario = self.document(probe, is_extended).ok().and_then(|document| document.scenario().ok());
-        let run = scenario::simulate(&scenario.ok_or(Stage::Invalid)?);
-        (self.runs, self.cost) = (self.runs + 1, self.cost + run.inputs_taken + OVERHEAD);
-        let (time, ends_idle) = self.until_next_grant(&run, probe).unwrap_or_default();
-        run.stopped_at
-            .map_or(Ok(Reading { time, idle: time, ends_idle, end: run.end() }), |_| Err(Stage::CutShort))
+        let simulate = |this: &Self| {
+            let run = scenario::simulate(&this.document(probe, is_extended)?.scenario()?);
+            let (time, ends_idle) = this.until_next_grant(&run, probe).unwrap_or_default();
+            let reading = Reading { time, idle: time, ends_idle, end: run.end() };
+            Ok((run.stopped_at.is_none().then_some(reading), run.inputs_taken))
+        };
+        self.ask(lab, simulate).await?.ok_or(Stop::CutShort)
     }
 
     /// Returns the time for which a worker waits after the fault until another one than the victim gets the lock, and

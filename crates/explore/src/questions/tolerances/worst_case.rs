@@ -5,18 +5,16 @@
 //! Unless that proves the figure, further rounds try new seeds, random phases and neighbors of the worst run. The last
 //! rounds run the user's scenario, and put the fault into the candidate's first attempt or next to later renewals.
 
-use document::limits::HORIZON_MAX;
-use kernel::{Span, observe};
-use serde_json::{Value, json};
+use kernel::Span;
 
-use super::experiment::{Experiment, Own, Probe};
+use super::experiment::{Experiment, Probe, Stop};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
 use super::times::Measured;
-use super::{Extent, Figure, FigureGroup, Limit, bounds};
-use crate::kit::bisect::bisect;
-use crate::kit::cover::{Cover, within};
-use crate::kit::search::Search;
+use super::{Effort, Extent, Figure, FigureGroup, Limit, bounds};
+use crate::kit::bisect::Bisection;
+use crate::kit::cover::{Cover, Steps, within};
+use crate::kit::lab::{Lab, Shared};
 use crate::kit::timed_fault::span;
 
 /// Simulation steps after which the sampling of a figure ends, if it has had `ROUNDS_MIN` rounds.
@@ -28,27 +26,13 @@ const COST_MAX: u64 = 2_500_000;
 const COVER_COST: u64 = 300_000;
 const PROOF_COST: u64 = 1_200_000;
 
-/// Part of a search. A run without a result returns one of the last two as its error.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stage {
-    First,
-    Covering,
-    Sampling,
-    OwnRuns,
-    Done,
-    /// A run had too many events.
-    CutShort,
-    /// The scenario of a run was invalid.
-    Invalid,
-}
-
-/// Search for the worst run of a figure.
+/// The worst run of a figure so far.
 #[derive(Clone, Debug)]
 pub(super) struct WorstCase {
     pub(super) experiment: Experiment,
-    pub(super) stage: Stage,
-    /// First stage that the search leaves out.
-    end: Stage,
+    has_first_value: bool,
+    /// `None` while a search can find a worse run.
+    pub(super) end: Option<Result<(), Stop>>,
     round: u64,
     /// Run with the smallest fault that fails, or with the longest time.
     pub(super) worst: Option<Probe>,
@@ -82,107 +66,110 @@ pub(super) fn whole_seconds(time: Span) -> Span {
     Span::from_secs(millis(time) / 1_000)
 }
 
-impl Search for WorstCase {
-    fn advance(&mut self, runs: u64) -> bool {
-        let until = self.experiment.runs.saturating_add(runs);
-        while !self.is_over() && self.experiment.runs < until {
-            self.run_round();
-        }
-        self.is_over()
-    }
-}
-
 impl WorstCase {
-    pub(super) fn new(experiment: Experiment, end: Stage) -> Self {
-        let stage = if experiment.applies() { Stage::First } else { Stage::Done };
-        Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst: None, times: None }
+    pub(super) fn new(experiment: Experiment) -> Self {
+        let (cover, end) = (uncovered(&experiment), (!experiment.applies()).then_some(Ok(())));
+        Self { experiment, has_first_value: false, end, round: 0, worst: None, times: None, cover }
     }
 
-    pub(super) fn is_over(&self) -> bool {
-        self.stage >= self.end
-    }
-
-    /// Takes over what a finished search for the same figure and document has found. A quick search makes the first rounds
-    /// of a full one.
-    pub(super) fn reuse(&mut self, known: &Self) {
-        if known.end == self.end {
-            self.clone_from(known);
-        } else if known.end < self.end && self.stage == Stage::First {
-            let Experiment { runs, cost, losing_targets, .. } = known.experiment;
-            let experiment = Experiment { runs, cost, losing_targets, ..self.experiment.clone() };
-            *self = Self { experiment, end: self.end, ..known.clone() };
+    /// Makes the rounds that an earlier search has not made. `known` gets the result after each of them.
+    pub(super) async fn search(mut self, lab: &Lab, effort: Effort, known: &Shared<Self>) {
+        if self.end.is_none() && !self.has_first_value {
+            let budget = lab.lift_budget();
+            self.end = self.first_rounds(lab, known).await.err().map(Err);
+            self.has_first_value = true;
+            lab.set_budget(budget);
         }
+        if self.end.is_none() && effort == Effort::Full {
+            known.set(self.clone());
+            self.end = Some(self.further_rounds(lab, known).await).filter(|end| *end != Err(Stop::Spent));
+        }
+        known.set(self);
     }
 
-    /// Runs a single simulation, and a bisection if that finds a worse run.
-    pub(super) fn run_round(&mut self) {
-        let next = match self.stage {
-            Stage::Covering => self.cover(),
-            Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
-                Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-                None if self.experiment.figure.group() == FigureGroup::Takeover => self.probe_attempt(),
-                None => self.probe_later_renewal(),
-            },
-            _ => self.sample(),
-        };
+    async fn first_rounds(&mut self, lab: &Lab, known: &Shared<Self>) -> Result<(), Stop> {
+        while self.round < first_rounds(&self.experiment) {
+            self.examine(lab, self.sample()).await?;
+            self.end_round(known)?;
+        }
+        Ok(())
+    }
+
+    async fn further_rounds(&mut self, lab: &Lab, known: &Shared<Self>) -> Result<(), Stop> {
+        let mut is_enough = false;
+        if self.has_length() {
+            while let Some(gap) = self.open_starts() {
+                self.cover(lab, gap).await?;
+                self.end_round(known)?;
+            }
+            is_enough = self.cover.gaps.is_empty() && self.can_prove();
+        }
+        while !is_enough {
+            let budget = self.budget();
+            self.examine(lab, self.sample()).await?;
+            self.end_round(known)?;
+            let cost = self.experiment.work.steps;
+            is_enough = (self.round >= ROUNDS_MIN && cost >= budget) || cost >= COST_MAX;
+        }
+        for round in 0.. {
+            let Some(probe) = self.last_probe(round) else { break };
+            self.examine(lab, probe).await?;
+            self.end_round(known)?;
+        }
+        Ok(())
+    }
+
+    fn end_round(&self, known: &Shared<Self>) -> Result<(), Stop> {
+        known.set(self.clone());
         let cannot_get_worse = match self.times {
             Some((longest, _)) => longest.is_endless,
             None => self.worst.is_some_and(|worst| worst.size <= 1),
         };
-        let (Ok(next) | Err(next)) = next.map(|next| if cannot_get_worse { Stage::Done } else { next });
-        if next == Stage::OwnRuns && self.stage != next {
-            self.round = 0;
-        }
-        self.stage = next;
+        if cannot_get_worse { Err(Stop::Worst) } else { Ok(()) }
     }
 
-    /// Runs a round of the small scenario. Returns the next stage.
-    fn sample(&mut self) -> Result<Stage, Stage> {
-        let (size, budget) = (self.examined_size(), self.budget());
-        let seeks_seed = self.experiment.cost > COST && budget > COST;
-        self.examine(phases::probe(&self.experiment, self.round, size, self.worst, seeks_seed))?;
-        let Experiment { figure, cost, .. } = self.experiment;
-        let is_covered = matches!(figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause);
-        let is_enough = (self.round >= ROUNDS_MIN && cost >= budget) || cost >= COST_MAX;
-        Ok(match self.stage {
-            Stage::First if self.round < first_rounds(&self.experiment) => Stage::First,
-            Stage::First if is_covered => Stage::Covering,
-            Stage::Sampling if is_enough => Stage::OwnRuns,
-            _ => Stage::Sampling,
+    /// Returns true if the size of the fault is its length.
+    fn has_length(&self) -> bool {
+        matches!(self.experiment.figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause)
+    }
+
+    /// Returns the next run of the small scenario.
+    fn sample(&self) -> Probe {
+        let seeks_seed = self.experiment.work.steps > COST && self.budget() > COST;
+        phases::probe(&self.experiment, self.round, self.examined_size(), self.worst, seeks_seed)
+    }
+
+    /// Returns a run of the user's scenario. After those, the fault comes during the candidate's first attempt, or at a
+    /// later renewal.
+    fn last_probe(&self, round: u64) -> Option<Probe> {
+        let (experiment, size) = (&self.experiment, self.examined_size());
+        experiment.own_probe(round, size, self.worst).or_else(|| {
+            let nth = round.saturating_sub(experiment.own_rounds());
+            if experiment.figure.group() == FigureGroup::Takeover {
+                return phases::during_attempt(experiment, nth, self.worst?, self.times?.0.time);
+            }
+            phases::at_later_renewal(experiment, nth, size, self.worst)
+                .filter(|_| experiment.work.steps < COST_MAX)
         })
     }
 
-    /// Tries the next fault during the candidate's first attempt, after the last of the own rounds. Returns the next stage.
-    fn probe_attempt(&mut self) -> Result<Stage, Stage> {
-        let nth = self.round.saturating_sub(self.experiment.own_rounds());
-        let Some((worst, (longest, _))) = self.worst.zip(self.times) else { return Ok(Stage::Done) };
-        match phases::during_attempt(&self.experiment, nth, worst, longest.time) {
-            Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-            None => Ok(Stage::Done),
-        }
-    }
-
-    /// Tries the next fault at a later renewal, after the last of the own rounds. Returns the next stage.
-    fn probe_later_renewal(&mut self) -> Result<Stage, Stage> {
-        let nth = self.round.saturating_sub(self.experiment.own_rounds());
-        match phases::at_later_renewal(&self.experiment, nth, self.examined_size(), self.worst) {
-            Some(probe) if self.experiment.cost < COST_MAX => self.examine(probe).map(|()| Stage::OwnRuns),
-            _ => Ok(Stage::Done),
-        }
-    }
-
-    fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
+    /// Makes a run. A fault that fails is then shortened.
+    async fn examine(&mut self, lab: &Lab, probe: Probe) -> Result<(), Stop> {
         self.round += 1;
         if !self.experiment.figure.is_waiting_time() {
-            return self.try_fault(probe);
+            if self.experiment.fails(lab, &probe).await? && !self.experiment.fails_anyway(lab, &probe).await?
+            {
+                self.shrink(lab, probe).await?;
+            }
+            return Ok(());
         }
-        let time = self.measure(probe)?;
+        let time = self.measure(lab, probe).await?;
         // A failover after the takeover does nothing, and one just before it does the most.
         let trip = self.experiment.configuration.round_trip();
         for early in [trip.times(10), trip] {
             let size = millis(time.saturating_sub(early));
             if size < probe.size {
-                self.measure(Probe { size, ..probe })?;
+                self.measure(lab, Probe { size, ..probe }).await?;
             }
             if early < time.scaled(1, 50) {
                 break;
@@ -191,23 +178,16 @@ impl WorstCase {
         Ok(())
     }
 
-    /// Makes a run, and shortens its fault if it fails.
-    fn try_fault(&mut self, probe: Probe) -> Result<(), Stage> {
-        if self.experiment.fails(&probe, false)? && !self.experiment.fails_anyway(&probe)? {
-            self.shrink(probe)?;
-        }
-        Ok(())
-    }
-
     /// Returns the takeover or the overlap of a run, and keeps it if it is the longest.
-    fn measure(&mut self, probe: Probe) -> Result<Span, Stage> {
+    async fn measure(&mut self, lab: &Lab, probe: Probe) -> Result<Span, Stop> {
         let ended = self.times.filter(|(longest, _)| !longest.is_extended).map(|(longest, _)| longest.time);
-        let measured = self.experiment.time(&probe, ended.unwrap_or_default())?;
+        let measured = self.experiment.time(lab, &probe, ended.unwrap_or_default()).await?;
         let (longest, shortest) = self.times.unwrap_or((measured, measured.idle));
         let is_overlap = self.experiment.figure == Figure::Overlap;
         let (is_worse, shortest) = match probe.own {
             Some(_) => (
-                measured.time > longest.time && !(is_overlap && self.experiment.fails_anyway(&probe)?),
+                measured.time > longest.time
+                    && !(is_overlap && self.experiment.fails_anyway(lab, &probe).await?),
                 shortest,
             ),
             None => (measured.time >= longest.time || measured.is_endless, shortest.min(measured.idle)),
@@ -233,73 +213,80 @@ impl WorstCase {
     }
 
     /// Bisects for the smallest fault that fails.
-    fn shrink(&mut self, probe: Probe) -> Result<(), Stage> {
+    async fn shrink(&mut self, lab: &Lab, probe: Probe) -> Result<(), Stop> {
         // Later rounds mostly improve the figure by little.
         let guess = self.worst.map(|_| (probe.size.saturating_sub(16), 128));
-        let size = bisect((0, probe.size), guess, &mut |size, _| {
-            Ok((self.experiment.fails(&Probe { size, ..probe }, false)?, (size, size)))
-        })?;
-        self.worst = Some(self.latest_start(Probe { size, ..probe })?);
+        let sizes = Bisection::new((0, probe.size), guess);
+        let mut worst = self.smallest(lab, probe, sizes, |probe, size| Probe { size, ..probe }).await?;
+        // A fault that ends at the same time can be shorter. A cover that proves the figure tries all starts anyway.
+        let is_sampled = probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment);
+        let shorter = worst.size * 9 / 10;
+        if self.has_length()
+            && is_sampled
+            && shorter > 0
+            && self.experiment.fails(lab, &worst.later(shorter)).await?
+        {
+            worst = self.smallest(lab, worst, Bisection::new((1, shorter), None), Probe::later).await?;
+        }
+        self.worst = Some(worst);
         // A failure that the cover has missed refutes it.
         self.cover = uncovered(&self.experiment);
         Ok(())
     }
 
-    /// Returns the shortest fault that fails and ends with this one. A cover that proves the figure tries all starts anyway.
-    fn latest_start(&mut self, probe: Probe) -> Result<Probe, Stage> {
-        let has_length =
-            matches!(self.experiment.figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause);
-        let is_sampled = probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment);
-        let shorter = probe.size * 9 / 10;
-        if !(has_length
-            && is_sampled
-            && shorter > 0
-            && self.experiment.fails(&probe.later(shorter), false)?)
-        {
-            return Ok(probe);
+    async fn smallest(
+        &mut self,
+        lab: &Lab,
+        probe: Probe,
+        mut sizes: Bisection,
+        resized: fn(Probe, u64) -> Probe,
+    ) -> Result<Probe, Stop> {
+        while let Some((size, _)) = sizes.next() {
+            sizes.note((self.experiment.fails(lab, &resized(probe, size)).await?, (size, size)));
         }
-        let size = bisect((1, shorter), None, &mut |size, _| {
-            Ok((self.experiment.fails(&probe.later(size), false)?, (size, size)))
-        })?;
-        Ok(probe.later(size))
+        Ok(resized(probe, sizes.first()))
     }
 
-    /// Examines the middle of the longest range of starts that is left. Returns the next stage.
-    fn cover(&mut self) -> Result<Stage, Stage> {
-        let can_prove = self.worst.is_some() && bounds::depends_only_on_start(&self.experiment);
-        let has_budget = self.experiment.cost < if can_prove { PROOF_COST } else { COVER_COST };
-        let Some(gap) = self.cover.next(&|_| true).filter(|_| has_budget) else {
-            let is_exact = self.cover.gaps.is_empty() && can_prove;
-            return Ok(if is_exact { Stage::OwnRuns } else { Stage::Sampling });
-        };
+    fn can_prove(&self) -> bool {
+        self.worst.is_some() && bounds::depends_only_on_start(&self.experiment)
+    }
+
+    /// Returns the longest range of starts that is left, while the cover has a budget.
+    fn open_starts(&self) -> Option<Steps> {
+        let budget = if self.can_prove() { PROOF_COST } else { COVER_COST };
+        self.cover.next(&|_| true).filter(|_| self.experiment.work.steps < budget)
+    }
+
+    /// Examines the middle of a range of starts.
+    async fn cover(&mut self, lab: &Lab, gap: Steps) -> Result<(), Stop> {
         let (step, size) = (gap.0.midpoint(gap.1), self.examined_size());
         let candidate = self.experiment.steady.renewal + 1;
         let probe = Probe { at: step % POINT, target: step / POINT, size, candidate, ..Probe::FIRST };
-        let (fails, region) = observe(|| self.experiment.fails(&probe, true));
+        let (fails, region) = self.experiment.fails_around(lab, &probe).await?;
         let region = within(region, step, gap);
-        self.cover.remove((step - region.before, step + region.after));
-        if fails? {
+        if fails {
             // Of two faults that hit the same request, the later one can be shorter.
             let latest = Probe { at: probe.at + region.after, ..probe };
-            let is_same = self.experiment.fails(&latest, false)?;
-            self.shrink(if is_same { latest } else { probe })?;
+            let is_same = self.experiment.fails(lab, &latest).await?;
+            return self.shrink(lab, if is_same { latest } else { probe }).await;
         }
-        Ok(Stage::Covering)
+        self.cover.remove((step - region.before, step + region.after));
+        Ok(())
     }
 
     /// Returns the fraction of the work that is done, in hundredths.
     pub(super) fn percent(&self) -> u64 {
-        let sampled = (self.round * 80 / ROUNDS_MIN).min(self.experiment.cost * 80 / COST).min(80);
-        if self.is_over() { 100 } else { [0, 10, 10 + sampled, 90][self.stage as usize] }
+        let sampled = (self.round * 80 / ROUNDS_MIN).min(self.experiment.work.steps * 80 / COST).min(80);
+        if self.end.is_some() { 100 } else { 10 * u64::from(self.has_first_value) + sampled }
     }
 
     /// Returns the limit, and whether an argument covers all runs of the small scenario.
     pub(super) fn limit(&self) -> (Limit, bool) {
         let experiment = &self.experiment;
-        match (self.stage, self.worst, self.times.map(|(longest, _)| longest)) {
+        match (self.end, self.worst, self.times.map(|(longest, _)| longest)) {
             _ if !experiment.applies() => (Limit::NotApplicable, false),
-            (Stage::First, ..) => (Limit::Pending, false),
-            (Stage::CutShort | Stage::Invalid, ..) => (Limit::Unknown, false),
+            _ if !self.has_first_value => (Limit::Pending, false),
+            (Some(Err(Stop::CutShort | Stop::Invalid)), ..) => (Limit::Unknown, false),
             (_, None, _) => (Limit::Beyond(Extent::Time(span(experiment.size_max()))), false),
             (.., Some(longest)) if longest.is_endless => {
                 (Limit::Beyond(Extent::Time(whole_seconds(longest.time))), false)
@@ -319,52 +306,5 @@ impl WorstCase {
                 (Limit::At(Extent::Time(span(survived(worst.size.min(job))))), is_covered)
             }
         }
-    }
-
-    pub(super) fn save(&self) -> Value {
-        let Experiment { runs, cost, losing_targets, .. } = self.experiment;
-        let counts = [self.stage as u64, self.round, runs, cost, losing_targets];
-        let worst = self.worst.map(|p| {
-            (
-                [p.seed, p.holder, p.candidate, p.at, p.size, p.target],
-                p.own.map(|own| (own.variant, own.worker, own.at)),
-            )
-        });
-        let times = self.times.map(|(run, shortest)| {
-            ([run.time, run.idle, shortest].map(Span::as_micros), run.is_extended, run.is_endless)
-        });
-        json!((counts, worst, times, &self.cover.gaps))
-    }
-
-    /// Returns the search with a saved state; `None` if the state is invalid.
-    pub(super) fn restored(&self, state: &Value) -> Option<Self> {
-        use Stage::{Covering, CutShort, Done, First, Invalid, OwnRuns, Sampling};
-        type Worst = ([u32; 6], Option<(usize, usize, u64)>);
-        type State = ([u32; 5], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
-        let (counts, worst, times, gaps): State = serde_json::from_value(state.clone()).ok()?;
-        let [stage, round, runs, cost, losing_targets] = counts.map(u64::from);
-        let stage = *[First, Covering, Sampling, OwnRuns, Done, CutShort, Invalid].get(stage as usize)?;
-        let worst = worst.map(|(numbers, own)| {
-            let [seed, holder, candidate, at, size, target] = numbers.map(u64::from);
-            let own = own.map(|(variant, worker, at)| Own { variant, worker, at });
-            Probe { seed, holder, candidate, at, size, target, own }
-        });
-        let times = times.map(|(micros, is_extended, is_endless)| {
-            let [time, idle, shortest] = micros.map(Span::from_micros);
-            (Measured { time, idle, is_extended, is_endless }, shortest)
-        });
-        let experiment = Experiment { runs, cost, losing_targets, ..self.experiment.clone() };
-        let all = uncovered(&experiment);
-        let is_start =
-            |&(from, to): &(u64, u64)| all.gap_at(from).is_some_and(|gap| from <= to && to <= gap.1);
-        let fits = gaps.iter().all(is_start)
-            && losing_targets >> experiment.targets() == 0
-            && gaps.is_sorted_by(|one, next| one.1 < next.0)
-            && worst.is_none_or(|worst| {
-                worst.size <= experiment.size_max()
-                    && worst.target < experiment.targets()
-                    && worst.begins() <= HORIZON_MAX
-            });
-        fits.then_some(Self { experiment, stage, end: self.end, round, worst, times, cover: Cover { gaps } })
     }
 }

@@ -3,10 +3,9 @@
 use kernel::Span;
 
 use super::conditions::{Breach, Floor};
-use super::evaluations::Missing;
 use super::family::{Family, round_down};
 use super::goals::meets;
-use super::search::Tuner;
+use super::tuner::Tuner;
 use super::{Goals, Proposal, Settings};
 use crate::questions::tolerances::{Effort, Figure, Limit, Margin, Tolerance, Tolerances};
 
@@ -38,67 +37,65 @@ pub(crate) enum Reason {
 }
 
 /// A reason, and settings for the nearest goals.
-type Explained = Result<(Reason, Vec<Proposal>), Missing>;
+type Explained = (Reason, Vec<Proposal>);
 
 impl Tuner<'_> {
-    pub(super) fn conflict(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
+    pub(super) async fn conflict(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
         let settings = &self.sheets.settings;
-        let Some(values) = self.surviving(family)? else {
-            return self.out_of_reach(family, before);
+        let Some(values) = self.surviving(family).await else {
+            return self.out_of_reach(family, before).await;
         };
-        if let Some(breach) = self.breach(&values)? {
+        if let Some(breach) = self.breach(&values).await {
             let is_late =
-                self.goals.takeover.is_some() && self.is_in_time(&values, Effort::Full)? == Some(false);
-            return Ok((Reason::LessSafe { values, breach, is_late }, Vec::new()));
+                self.goals.takeover.is_some() && self.is_in_time(&values, Effort::Full).await == Some(false);
+            return (Reason::LessSafe { values, breach, is_late }, Vec::new());
         }
-        let floors = self.floors(family, settings.pick(&values, family.varied.role))?;
-        let mut nearest: Vec<Proposal> = self.proposal(Some(values.clone()))?.into_iter().collect();
+        let floors = self.floors(family, settings.pick(&values, family.varied.role)).await;
+        let mut nearest: Vec<Proposal> = self.proposal(Some(values.clone())).await.into_iter().collect();
         let takeover = nearest.first().and_then(|slow| slow.tolerances.time(Figure::TakeoverCrash));
         nearest.iter_mut().for_each(|slow| slow.goals.takeover = takeover);
         let only_takeover = Goals { survive: Vec::new(), takeover: self.goals.takeover };
-        if let Some(fast) = self.proposal(Tuner { goals: &only_takeover, ..*self }.meeting_all(family)?)? {
+        if let Some(fast) =
+            self.proposal(Tuner { goals: &only_takeover, ..*self }.meeting_all(family).await).await
+        {
             nearest.push(Proposal { goals: self.reached(&fast.tolerances, &|time| time), ..fast });
         }
-        Ok((Reason::Slow { values, takeover, floors }, nearest))
+        (Reason::Slow { values, takeover, floors }, nearest)
     }
 
     /// Returns every condition that excludes shorter settings than those with this value of the varied one.
-    fn floors(&self, family: &Family<'_>, varied: Span) -> Result<Vec<Floor>, Missing> {
+    async fn floors(&self, family: &Family<'_>, varied: Span) -> Vec<Floor> {
         let mut floors = family.floors(varied);
-        let [.., shorter, _] = family.grid(varied)[..] else { return Ok(floors) };
+        let [.., shorter, _] = family.grid(varied)[..] else { return floors };
         let shorter = family.values(shorter);
-        for effort in [Effort::Quick, Effort::Full] {
-            let sheet = self.sheets.sheet(Some(&shorter), &self.figures(), effort)?;
-            if !sheet.is_some_and(|sheet| self.goals.is_survived(sheet)) {
-                return Ok(floors);
-            }
+        if self.survives(&shorter, Effort::Quick).await && self.survives(&shorter, Effort::Full).await {
+            floors.extend(self.breach(&shorter).await.map(Floor::Shorter));
         }
-        floors.extend(self.breach(&shorter)?.map(Floor::Shorter));
-        Ok(floors)
+        floors
     }
 
     /// Explains a fault that no settings survive.
-    fn out_of_reach(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
+    async fn out_of_reach(&self, family: &Family<'_>, before: &Tolerances) -> Explained {
         let lacks = |figure: &Figure| before.get(*figure).is_none_or(|own| own.limit == Limit::NotApplicable);
         if let Some(figure) = self.figures().into_iter().find(lacks) {
-            return Ok((Reason::Lacks(figure), Vec::new()));
+            return (Reason::Lacks(figure), Vec::new());
         }
         let limit = self.sheets.settings.configuration.hold_limit();
         if let Some(most) = limit.filter(|most| self.goals.of(Figure::Job) >= Some(*most)) {
-            return Ok((Reason::HoldLimit(most), Vec::new()));
+            return (Reason::HoldLimit(most), Vec::new());
         }
         let longest = family.values(self.candidates(family).0.last().copied().unwrap_or(family.varied.value));
-        let is_known = |sheet: &&Tolerances| sheet.figures.iter().all(|known| known.limit != Limit::Unknown);
-        let Some(sheet) = self.sheets.sheet(Some(&longest), &self.figures(), Effort::Quick)?.filter(is_known)
+        let is_known = |sheet: &Tolerances| sheet.figures.iter().all(|known| known.limit != Limit::Unknown);
+        let Some(sheet) = self.sheet(Some(&longest), &self.figures(), Effort::Quick).await.filter(is_known)
         else {
-            return Ok((Reason::Unknown { longest }, Vec::new()));
+            return (Reason::Unknown { longest }, Vec::new());
         };
-        let goals = Goals { takeover: None, ..self.reached(sheet, &round_down) };
+        let goals = Goals { takeover: None, ..self.reached(&sheet, &round_down) };
         let relaxed = Tuner { goals: &goals, ..*self };
-        let values = if goals.is_survived(before) { None } else { relaxed.meeting_all(family)? };
-        let missed = self.goals.survive.iter().filter(|(figure, time)| !meets(sheet, *figure, *time));
+        let values = if goals.is_survived(before) { None } else { relaxed.meeting_all(family).await };
+        let missed = self.goals.survive.iter().filter(|(figure, time)| !meets(&sheet, *figure, *time));
         let missed = missed.filter_map(|(figure, _)| sheet.get(*figure).cloned()).collect();
-        Ok((Reason::OutOfReach { longest, missed }, relaxed.proposal(values)?.into_iter().collect()))
+        (Reason::OutOfReach { longest, missed }, relaxed.proposal(values).await.into_iter().collect())
     }
 
     /// Returns the goals, with the faults lowered to what a sheet survives.

@@ -1,17 +1,18 @@
 //! Finds settings that meet goals for the tolerances.
 //!
 //! `settings` has the ranges and the rules of a product's settings. `family` orders round settings by one
-//! duration, with which survival and takeover both grow. `search` bisects that duration, and `conflict` finds
+//! duration, with which survival and takeover both grow. `tuner` bisects that duration, and `conflict` finds
 //! the `conditions` that leave a search without a result.
 
 pub(crate) mod conditions;
 mod conflict;
-mod evaluations;
 mod family;
 mod goals;
 mod search;
 mod settings;
+mod sheets;
 mod trade_off;
+mod tuner;
 
 pub use document::product::Snippet;
 use document::{Document, ValueChange};

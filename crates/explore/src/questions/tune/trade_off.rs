@@ -2,11 +2,12 @@
 
 use document::{Document, Problems};
 use kernel::Span;
-use serde_json::Value;
 
 use super::Settings;
-use super::evaluations::{Evaluations, Missing};
 use super::family::Family;
+use super::sheets::Sheets;
+use crate::kit::lab::{Lab, Shared, Task};
+use crate::kit::search::{Search, Work};
 use crate::questions::tolerances::{Effort, Figure};
 
 /// Values of the varied setting, in quarters of the current one.
@@ -25,8 +26,12 @@ pub struct TradeOff {
 }
 
 /// Search for the curve of settings that renew as often as the current ones.
-#[derive(Clone, Debug)]
-pub struct TradeOffSearch(Evaluations);
+#[derive(Debug)]
+pub struct TradeOffSearch {
+    sheets: Sheets,
+    points: Shared<Vec<TradeOff>>,
+    task: Task,
+}
 
 impl TradeOffSearch {
     /// Starts a search.
@@ -34,54 +39,40 @@ impl TradeOffSearch {
     /// # Errors
     /// See [`Settings::of`].
     pub fn new(document: &Document) -> Result<Self, Problems> {
-        Ok(Self(Evaluations::new(Settings::of(document)?)))
+        let (sheets, points) = (Sheets::new(Settings::of(document)?, None), Shared::default());
+        let task = Task::new(Work::ANY, |lab| add_points(lab, sheets.clone(), points.clone()));
+        Ok(Self { sheets, points, task })
     }
 
     pub fn settings(&self) -> &Settings {
-        &self.0.settings
+        &self.sheets.settings
     }
 
     /// Runs about `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        self.0.advance(runs, &|sheets| points(sheets).1)
+        self.task.advance(runs)
     }
 
     /// Returns the points so far, from short settings to long ones. Settings that are invalid or lack a figure have none.
     pub fn points(&self) -> Vec<TradeOff> {
-        points(&self.0).0
-    }
-
-    /// Returns the state as JSON, for [`TradeOffSearch::restore`].
-    pub fn save(&self) -> Value {
-        self.0.save()
-    }
-
-    /// Continues with a later state of a search with the same document. Returns `None` if the state is invalid.
-    pub fn restore(&mut self, state: &Value) -> Option<()> {
-        self.0.restore(state, &|sheets| points(sheets).1)
+        self.points.get()
     }
 }
 
-/// Returns the known points, and the sheet of the next one.
-fn points(sheets: &Evaluations) -> (Vec<TradeOff>, Option<Missing>) {
-    let mut points = Vec::new();
-    let Some(family) = Family::round(&sheets.settings, None).map(Family::fine) else { return (points, None) };
+async fn add_points(lab: Lab, sheets: Sheets, points: Shared<Vec<TradeOff>>) {
+    let Some(family) = Family::round(&sheets.settings, None).map(Family::fine) else { return };
     let grid = family.grid(family.varied.value.times(10));
     let at_least =
         |quarters| grid.iter().copied().find(|value| *value >= family.varied.value.scaled(quarters, 4));
     let mut varied: Vec<Span> = QUARTERS.into_iter().filter_map(at_least).collect();
     varied.dedup();
-    for values in varied.into_iter().map(|value| family.values(value)) {
-        match sheets.sheet(Some(&values), &FIGURES, Effort::Quick) {
-            Err(missing) => return (points, Some(missing)),
-            Ok(sheet) => {
-                if let [Some(refused), Some(silent), Some(takeover)] =
-                    FIGURES.map(|figure| sheet?.time(figure))
-                {
-                    points.push(TradeOff { values, outage: refused.min(silent), takeover });
-                }
-            }
+    for value in varied {
+        let values = family.values(value);
+        let sheet = sheets.sheet(&lab, Some(&values), &FIGURES, Effort::Quick).await;
+        if let [Some(refused), Some(silent), Some(takeover)] =
+            FIGURES.map(|figure| sheet.as_ref()?.time(figure))
+        {
+            points.lock().push(TradeOff { values, outage: refused.min(silent), takeover });
         }
     }
-    (points, None)
 }
