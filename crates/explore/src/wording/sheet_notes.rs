@@ -159,14 +159,22 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     }
     let is_assumed = configuration.stores().is_empty();
     notes.push(if is_assumed || configuration.has_any_job {
+        let job = rounded_length(configuration.steady_job());
         let how = if configuration.renews() {
-            "steadily".to_owned()
+            format!("steadily for {job}")
         } else {
-            format!("during a job of {}", rounded_length(configuration.job()))
+            format!("during a job of {job}")
         };
         let store = configuration.steady_store();
         let assumed = if is_assumed { ", an assumed store that checks nothing" } else { "" };
-        format!("For the risk to data, the holder writes {how} to {store}{assumed}. {REPEATS}")
+        let limit =
+            configuration.hold_limit().filter(|_| configuration.renews()).map_or_else(String::new, |limit| {
+                format!(
+                    " Renewals end after {}, so a job of nearly that length is at risk from smaller faults.",
+                    rounded_length(limit)
+                )
+            });
+        format!("For the risk to data, the holder writes {how} to {store}{assumed}. {REPEATS}{limit}")
     } else {
         format!("For the risk to data, the programs run as they are written. {REPEATS}")
     });

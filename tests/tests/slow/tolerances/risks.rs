@@ -176,6 +176,46 @@ fn the_rival_of_a_preset_also_polls_just_before_a_renewal() {
     assert!((7.5..7.6).contains(&jump), "{jump}");
 }
 
+/// Checks that the risk of a preset is at most that of a known run, and that its own run has damage.
+fn check_preset(name: &str, figure: Figure, known: Extent) {
+    let risk = sheet(&preset(name, &[]), &[figure]).figures.remove(0);
+    assert!(matches!(risk.limit, Limit::At(size) if size <= known), "{name}: {figure:?} is {:?}", risk.limit);
+    assert!(Trial::new(&risk.run.unwrap().scenario().unwrap()).judge().assessment.is_unsafe, "{name}");
+}
+
+#[test]
+fn a_drift_between_two_wall_clocks_adds_up_for_the_whole_scenario() {
+    check_preset("quartz", Figure::RiskDrift, Extent::Ppm(89_000));
+    check_preset("dynamodb-item", Figure::RiskDrift, Extent::Ppm(171_000));
+}
+
+#[test]
+fn the_job_of_a_preset_gets_its_worst_timing() {
+    let millis = |count| Extent::Time(Span::from_millis(count));
+    // The pause begins just before a renewal, and the lease ends just before a check of the server.
+    check_preset("etcd-mutex", Figure::RiskPause, millis(40_030));
+    // The rival polls just after the expiry.
+    check_preset("node-redlock", Figure::RiskPause, millis(808));
+    // Both random waits of the rival are short.
+    check_preset("controller-runtime", Figure::RiskPause, millis(13_454));
+}
+
+/// The renewal is only 800 ms before the expiry, and a drift of 3 % leaves 80 ms for the rival's poll and a write.
+#[test]
+fn a_short_overlap_in_the_job_of_a_preset_has_a_write() {
+    check_preset("node-redlock", Figure::RiskDrift, Extent::Ppm(30_000));
+}
+
+/// The work and the limit on renewals count on the same clock.
+#[test]
+fn no_drift_pushes_a_job_over_its_limit_on_renewals() {
+    let job = [("worker.A.renew.max_duration", "1m"), ("worker.A.program.2.repeat", "50")];
+    let risk = sheet(&preset("kafka-consumer", &job), &[Figure::RiskDrift]).figures.remove(0);
+    assert!(matches!(risk.limit, Limit::Beyond(_)), "{risk:?}");
+    let notes = sheet(&preset("kafka-consumer", &[]), &[Figure::RiskDrift]).notes().join(" ");
+    assert!(notes.contains("Renewals end after 5 min"), "{notes}");
+}
+
 mod laws {
     use super::*;
 

@@ -21,36 +21,46 @@ const POLLS: u64 = 200;
 /// The surveys that all risks sweep.
 #[derive(Debug)]
 pub(super) struct Jobs {
-    pub(super) surveys: Vec<Arc<Survey>>,
+    pub(super) all: Vec<Job>,
     /// True if the first job has no survey.
     pub(super) is_invalid: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Job {
+    pub(super) survey: Arc<Survey>,
+    /// False for the user's programs and starts, which no search may change.
+    pub(super) is_made_up: bool,
 }
 
 impl Jobs {
     /// Takes a few simulations for each job.
     pub(super) fn of(configuration: &Configuration, document: &Document) -> Self {
-        let survey = |job: &Document| OwnLock::of(job).map(|own| Arc::clone(own.survey()));
-        let all: Vec<_> = configuration.jobs(document).iter().map(survey).collect();
-        Self { is_invalid: all[0].is_none(), surveys: all.into_iter().flatten().collect() }
+        let job = |(document, is_made_up): (Document, bool)| {
+            Some(Job { survey: Arc::clone(OwnLock::of(&document)?.survey()), is_made_up })
+        };
+        let all: Vec<_> = configuration.jobs(document).into_iter().map(job).collect();
+        Self { is_invalid: all[0].is_none(), all: all.into_iter().flatten().collect() }
     }
 }
 
 impl Configuration {
-    /// Returns the user's document as it is written, and then those that can show more. A preset has no job of its own.
-    fn jobs(&self, document: &Document) -> Vec<Document> {
+    /// Returns the user's document as it is written, and then those that can show more, each with whether it is made up. A
+    /// preset has no job of its own.
+    fn jobs(&self, document: &Document) -> Vec<(Document, bool)> {
         let mut all = Vec::new();
         if self.has_any_job || self.stores().is_empty() {
             let steady =
                 self.starts_of_rivals().into_iter().filter_map(|start| self.with_steady_writes(start).ok());
-            all.extend(steady.filter(|steady| steady.scenario().is_ok()));
+            all.extend(steady.filter(|steady| steady.scenario().is_ok()).map(|steady| (steady, true)));
         }
         if !self.has_any_job || all.is_empty() {
-            all.insert(0, document.clone());
+            all.insert(0, (document.clone(), false));
         }
         // The check of a queue can come at the instant of the expiry, whatever its phase in the document.
         if self.scenario.lock.queue().is_some_and(|queue| queue.check_every.is_some()) {
             let mut at_once = all[all.len() - 1].clone();
-            if at_once.set(&Path::lock(LockKey::CHECK_EVERY), "0s").is_ok() {
+            if at_once.0.set(&Path::lock(LockKey::CHECK_EVERY), "0s").is_ok() {
                 all.push(at_once);
             }
         }
@@ -84,47 +94,72 @@ impl Configuration {
         }
     }
 
+    /// Returns the length of a job that the sheet makes up.
+    pub(crate) fn steady_job(&self) -> Span {
+        if !self.renews() {
+            return self.job();
+        }
+        // The holder still writes when a lease that began with the fault has expired.
+        let leases = self.free_after().times(2);
+        // No renewal corrects the difference between two wall clocks, so a drift adds up for as long as the scenario lasts.
+        let compares_clocks = self.scenario.lock.expiry().clock_margin().is_some();
+        if compares_clocks { leases.max(self.scenario.duration.0) } else { leases }
+    }
+
     /// Returns the document in which the users of the lock wait for it, and write steadily. An assumed store checks nothing.
     fn with_steady_writes(&self, rivals_start: Span) -> Result<Document, Problem> {
-        let (mut document, store, lock) =
-            (self.without_faults.clone(), &*self.steady_store(), &*self.lock_name);
+        let (mut document, lock) = (self.without_faults.clone(), &*self.lock_name);
         if self.stores().is_empty() {
-            add(&mut document, "store", &[("name", store), ("kind", "unfenced"), ("lock", lock)])?;
+            add(
+                &mut document,
+                "store",
+                &[("name", &self.steady_store()), ("kind", "unfenced"), ("lock", lock)],
+            )?;
         }
-        // A holder that renews still writes when a lease that began with the fault has expired.
-        let (job, period) = if self.renews() {
-            (self.free_after().times(2), self.client().every)
-        } else {
-            (self.job(), self.job())
-        };
-        let times = (WRITES * job.as_micros() / period.as_micros().max(1)).clamp(WRITES, WRITES_MAX);
-        let work = job.scaled(1, times).rounded_up_to(Span::from_millis(1));
-        let steps = self.work_steps(times, work, Some(store));
+        for party in self.parties() {
+            let is_holder = party.name == self.holder.name;
+            self.start(&mut document, party, if is_holder { Span::ZERO } else { rivals_start })?;
+        }
+        let started: Scenario = document.scenario().map_err(|mut problems| problems.0.remove(0))?;
+        for worker in self.users(&started) {
+            remove(&mut document, &Path::worker(&worker.name, WorkerKey::EVERY));
+            if started.wait(worker) == Wait::Skip {
+                let every = self.free_after().scaled(1, POLLS).rounded_up_to(Span::from_millis(1));
+                set(&mut document, worker, WorkerKey::WAIT, &step("poll", &text(every)))?;
+            }
+        }
+        let job = self.steady_job();
+        let period = if self.renews() { self.client().every } else { job };
+        let writes = (WRITES * job.as_micros() / period.as_micros().max(1)).clamp(WRITES, WRITES_MAX);
+        let duration = self.write_steadily(&mut document, &started, writes)?;
+        document.set("duration", &text(duration.rounded_up_to(Span::from_secs(1))))?;
+        self.renew_for_ever(&mut document)?;
+        Ok(document)
+    }
+
+    /// Returns the workers that acquire the lock.
+    pub(super) fn users<'a>(&self, scenario: &'a Scenario) -> impl Iterator<Item = &'a Worker> {
+        scenario.worker.iter().filter(|worker| worker.locks().contains(&&*self.lock_name))
+    }
+
+    /// Gives the users of the lock a job with this number of writes. Returns about the time that it takes.
+    pub(super) fn write_steadily(
+        &self,
+        document: &mut Document,
+        scenario: &Scenario,
+        writes: u64,
+    ) -> Result<Span, Problem> {
+        let (store, lock) = (&*self.steady_store(), &*self.lock_name);
+        let work = self.steady_job().scaled(1, writes).rounded_up_to(Span::from_millis(1));
+        let steps = self.work_steps(writes, work, Some(store));
         let program = format!(
             "[{}, {}, {steps}, {}]",
             step("acquire", lock),
             step("claim", store),
             step("release", lock)
         );
-        for party in self.parties() {
-            let is_holder = party.name == self.holder.name;
-            self.start(&mut document, party, if is_holder { Span::ZERO } else { rivals_start })?;
-        }
-        let started: Scenario = document.scenario().map_err(|mut problems| problems.0.remove(0))?;
-        for worker in started.worker.iter().filter(|worker| worker.locks().contains(&lock)) {
-            remove(&mut document, &Path::worker(&worker.name, WorkerKey::EVERY));
-            set(&mut document, worker, WorkerKey::PROGRAM, &program)?;
-            if started.wait(worker) == Wait::Skip {
-                let every = self.free_after().scaled(1, POLLS).rounded_up_to(Span::from_millis(1));
-                set(&mut document, worker, WorkerKey::WAIT, &step("poll", &text(every)))?;
-            }
-        }
-        self.renew_for_ever(&mut document)?;
-        document.set(
-            "duration",
-            &text((work + self.round_trip()).times(times).rounded_up_to(Span::from_secs(1))),
-        )?;
-        Ok(document)
+        self.users(scenario).try_for_each(|worker| set(document, worker, WorkerKey::PROGRAM, &program))?;
+        Ok((work + self.round_trip()).times(writes))
     }
 
     /// Returns steps, as items of a TOML list, that work `times` times. After each piece of `work`, they check the lease if the

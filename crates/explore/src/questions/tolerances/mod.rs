@@ -26,6 +26,7 @@ mod search;
 mod sheet;
 mod steady;
 mod times;
+mod timing;
 mod variants;
 mod worst_case;
 

@@ -1,19 +1,21 @@
 //! Searches the smallest fault of one kind that damages data.
 //!
 //! A risk asks the [sweep](crate::kit::sweep) the same question as the cell of the user's lock in the table, so it has all damage
-//! that the table has. Further sweeps look for smaller faults, or for larger ones if the table has none.
+//! that the table has. Further sweeps look for smaller faults, or for larger ones if the table has none. In a job
+//! that the sheet makes up, the smallest fault then gets its worst [timing](super::timing).
 
 use std::sync::Arc;
 
 use document::model::FaultKind;
 use document::{Document, limits};
-use kernel::{SimTime, Span};
+use kernel::SimTime;
 use scenario::{Judged, Trial};
 
-use super::Figure;
-use super::jobs::Jobs;
+use super::jobs::{Job, Jobs};
 use super::risk::{DRIFT_PPM, Risk};
 use super::steady::millis;
+use super::timing::{Phase, Timing};
+use super::{Configuration, Figure};
 use crate::kit::bisect::Bisection;
 use crate::kit::catalogue::Entry;
 use crate::kit::lab::{Lab, Shared};
@@ -28,40 +30,92 @@ use crate::questions::locks::LockFault;
 
 /// Starts of each clock fault that is larger than the table's.
 const LARGER_STARTS: u64 = 3;
+/// Seeds of a made-up job with random waits.
+const SEEDS: u64 = 100;
 
 pub(super) struct RiskSearch<'a> {
     lab: &'a Lab,
     figure: Figure,
     known: &'a Shared<Risk>,
+    /// The smallest fault that does damage.
+    smallest: Option<Timing>,
 }
 
 impl<'a> RiskSearch<'a> {
     pub(super) fn new(lab: &'a Lab, known: &'a Shared<Risk>) -> Self {
-        Self { lab, figure: known.lock().figure, known }
+        Self { lab, figure: known.lock().figure, known, smallest: None }
     }
 
     /// Sweeps the jobs. One that does damage without a fault ends the search.
-    pub(super) async fn run(&self, Jobs { surveys, is_invalid }: &Jobs) {
+    pub(super) async fn run(mut self, Jobs { all, is_invalid }: &Jobs, configuration: &Configuration) {
         self.known.lock().is_invalid = *is_invalid;
         if self.figure == Figure::RiskDrift {
-            let lengths = surveys.iter().map(|survey| span(millis(survey.lengths.longest)));
+            let lengths = all.iter().map(|job| span(millis(job.survey.lengths.longest)));
             self.known.lock().drift_length = lengths.min();
         }
-        if let Some(survey) = surveys.iter().find(|survey| survey.judged.assessment.is_unsafe) {
+        if let Some(Job { survey, .. }) = all.iter().find(|job| job.survey.judged.assessment.is_unsafe) {
             self.keep(survey, 0, survey.calm.clone(), &survey.judged);
         }
-        for survey in surveys {
+        let mut made_up = None;
+        for Job { survey, is_made_up } in all {
             match self.figure {
                 _ if self.below() == Some(0) => {}
                 Figure::RiskPause => self.pauses(survey).await,
                 _ => self.clocks(survey).await,
             }
+            made_up = self.smallest.take().filter(|_| *is_made_up).or(made_up);
+        }
+        if let Some(timing) = made_up.and_then(|timing| timing.with_dense_writes(configuration)) {
+            self.worsen(timing, configuration).await;
         }
         self.known.lock().is_final = !self.lab.is_spent();
     }
 
+    /// Changes the seed, and then moves each phase by ever smaller steps, wherever a smaller fault then does damage.
+    async fn worsen(&mut self, mut timing: Timing, configuration: &Configuration) {
+        self.try_smaller(&timing).await;
+        if self.depends_on_seed(&timing).await == Some(true) {
+            for seed in 1..=SEEDS {
+                if let Some(seeded) = timing.with_seed(seed)
+                    && self.try_smaller(&seeded).await
+                {
+                    timing = seeded;
+                }
+            }
+        }
+        for phase in Phase::ALL {
+            let mut step = millis(phase.period(configuration, &timing.survey)) / 2;
+            while step > 0 {
+                for is_later in [true, false] {
+                    if let Some(moved) = timing.moved(configuration, phase, span(step), is_later)
+                        && self.try_smaller(&moved).await
+                    {
+                        timing = moved;
+                        break;
+                    }
+                }
+                step /= 2;
+            }
+        }
+    }
+
+    /// Returns true if another seed changes the verdict, as it does if a rival waits for random times.
+    async fn depends_on_seed(&self, timing: &Timing) -> Option<bool> {
+        let other = timing.with_seed(timing.survey.scenario.seed ^ 1)?;
+        Some(self.settle(timing).await?.0.verdict != self.settle(&other).await?.0.verdict)
+    }
+
+    /// Returns true if a run does damage with a smaller fault than any before.
+    async fn try_smaller(&mut self, timing: &Timing) -> bool {
+        let Some(below @ 1..) = self.below() else { return false };
+        let timing = with_size(timing, below);
+        let Some((run, true)) = self.settle(&timing).await else { return false };
+        self.shrink(timing, run).await;
+        true
+    }
+
     /// The sweep itself finds the least length of a pause.
-    async fn pauses(&self, survey: &Arc<Survey>) {
+    async fn pauses(&mut self, survey: &Arc<Survey>) {
         let is_of_worker =
             |entry: &Entry| entry.role.is_worker() && entry.fault.form.kind() == FaultKind::Pause;
         let (workers, others): (Vec<Entry>, Vec<Entry>) =
@@ -76,7 +130,7 @@ impl<'a> RiskSearch<'a> {
         }
     }
 
-    async fn clocks(&self, survey: &Arc<Survey>) {
+    async fn clocks(&mut self, survey: &Arc<Survey>) {
         let faults = match self.figure {
             Figure::RiskClockJump => LockFault::ClockJump.faults(survey, true),
             _ => survey.chosen(&|entry| matches!(entry.fault.form, Form::Drift(_))),
@@ -123,7 +177,7 @@ impl<'a> RiskSearch<'a> {
     }
 
     /// Sweeps faults of the table, below the known damage. Only they can leave the risk unknown.
-    async fn as_in_table(&self, survey: &Arc<Survey>, mut faults: Vec<Entry>, budget: Budget) {
+    async fn as_in_table(&mut self, survey: &Arc<Survey>, mut faults: Vec<Entry>, budget: Budget) {
         let most = self.below().unwrap_or(u64::MAX);
         for Entry { fault, .. } in faults.iter_mut().filter(|entry| size(&entry.fault) > most) {
             *fault = resized(fault, most);
@@ -134,7 +188,7 @@ impl<'a> RiskSearch<'a> {
     }
 
     /// Keeps the smallest damage that a sweep leads to. Returns true if the sweep shows that there is none.
-    async fn sweep(&self, survey: &Arc<Survey>, faults: Vec<Entry>, budget: Budget) -> bool {
+    async fn sweep(&mut self, survey: &Arc<Survey>, faults: Vec<Entry>, budget: Budget) -> bool {
         if faults.is_empty() {
             return true;
         }
@@ -145,10 +199,10 @@ impl<'a> RiskSearch<'a> {
             self.known.lock().runs += 1;
             if self.figure == Figure::RiskPause {
                 if hit.is(Sought::Damage) {
-                    self.note(survey, &hit.fault, hit.at, &hit.judged);
+                    self.note(Timing::new(survey, hit.fault, hit.at), &hit.judged);
                 }
-            } else if let Some((fault, run)) = self.damaging_size(survey, &hit, &faults).await {
-                self.shrink(survey, fault, hit.at, run).await;
+            } else if let Some((timing, run)) = self.damaging_size(survey, &hit, &faults).await {
+                self.shrink(timing, run).await;
                 return false;
             }
         }
@@ -158,7 +212,12 @@ impl<'a> RiskSearch<'a> {
     /// Returns the clock fault of a case with a size that does damage, and its run.
     ///
     /// A harmless fault that costs the lock is halved. The takeover then comes at another time, and a slower successor writes later.
-    async fn damaging_size(&self, survey: &Survey, hit: &Hit, swept: &[Entry]) -> Option<(NewFault, Judged)> {
+    async fn damaging_size(
+        &self,
+        survey: &Arc<Survey>,
+        hit: &Hit,
+        swept: &[Entry],
+    ) -> Option<(Timing, Judged)> {
         let alike = swept.iter().map(|entry| &entry.fault).filter(|fault| is_alike(fault, &hit.fault));
         // The sweep has this size itself.
         let swept = alike.map(size).filter(|other| *other < size(&hit.fault)).max().unwrap_or(0);
@@ -168,32 +227,31 @@ impl<'a> RiskSearch<'a> {
                 return None;
             }
             fault = resized(&fault, size(&fault) / 2);
-            (judged, fails) = self.settle(survey, &fault, hit.at).await?;
+            (judged, fails) = self.settle(&Timing::new(survey, fault.clone(), hit.at)).await?;
         }
-        Some((fault, judged))
+        Some((Timing::new(survey, fault, hit.at), judged))
     }
 
     /// Bisects the size of a fault that does damage, and keeps the smallest one.
-    async fn shrink(&self, survey: &Survey, mut fault: NewFault, at: Span, mut judged: Judged) {
-        // Later sweeps mostly improve the figure by little.
-        let guess = self.below().map(|_| (size(&fault).saturating_sub(16), 128));
-        let mut sizes = Bisection::new((1, size(&fault)), guess);
+    async fn shrink(&mut self, mut timing: Timing, mut judged: Judged) {
+        // Later runs mostly improve the figure by little.
+        let guess = self.below().map(|_| (size(&timing.fault).saturating_sub(16), 128));
+        let mut sizes = Bisection::new((1, size(&timing.fault)), guess);
         while let Some((size, _)) = sizes.next() {
-            let smaller = resized(&fault, size);
-            let damaged = self.settle(survey, &smaller, at).await.filter(|(_, fails)| *fails);
+            let smaller = with_size(&timing, size);
+            let damaged = self.settle(&smaller).await.filter(|(_, fails)| *fails);
             if let Some((run, _)) = damaged {
-                (fault, judged) = (smaller, run);
+                (timing, judged) = (smaller, run);
             }
             sizes.note((damaged.is_some(), (size, size)));
         }
-        self.note(survey, &fault, at, &judged);
+        self.note(timing, &judged);
     }
 
     /// Returns the run of a fault, and whether it does damage.
-    async fn settle(&self, survey: &Survey, fault: &NewFault, at: Span) -> Option<(Judged, bool)> {
+    async fn settle(&self, timing: &Timing) -> Option<(Judged, bool)> {
         let run = || {
-            let (judged, facts) =
-                Trial::new(&fault.alone_in(&survey.calm, at)?.0.scenario().ok()?).settle_early();
+            let (judged, facts) = Trial::new(&timing.document()?.scenario().ok()?).settle_early();
             self.known.lock().runs += 1;
             let fails = Sought::Damage.violation(&judged, &facts) == Some(Violation::Unsafe);
             Some(((judged, fails), Work::of_run(judged.steps)))
@@ -202,11 +260,11 @@ impl<'a> RiskSearch<'a> {
     }
 
     /// Keeps a fault that does damage, if it is the smallest one.
-    fn note(&self, survey: &Survey, fault: &NewFault, at: Span, run: &Judged) {
-        if self.known.lock().found.as_ref().is_none_or(|(known, _)| size(fault) <= *known) {
-            let document =
-                fault.alone_in(&survey.calm, at).map_or_else(|| survey.calm.clone(), |(with, _)| with);
-            self.keep(survey, size(fault), document, run);
+    fn note(&mut self, timing: Timing, run: &Judged) {
+        let size = size(&timing.fault);
+        if self.known.lock().found.as_ref().is_none_or(|(known, _)| size <= *known) {
+            self.keep(&timing.survey, size, timing.document().unwrap_or_else(|| timing.calm.clone()), run);
+            self.smallest = Some(timing);
         }
     }
 
@@ -239,4 +297,10 @@ fn resized(fault: &NewFault, size: u64) -> NewFault {
     let Form::Drift(ppm) = fault.form else { return fault.resized(span(size)) };
     let ppm = (size * DRIFT_PPM) as i32 * ppm.signum();
     NewFault { form: Form::Drift(ppm.max(limits::PPM_MIN)), ..fault.clone() }
+}
+
+fn with_size(timing: &Timing, size: u64) -> Timing {
+    let mut changed = timing.clone();
+    changed.fault = resized(&timing.fault, size);
+    changed
 }

@@ -89,7 +89,7 @@ impl Sheet {
             Line::Risk(known) if known.lock().is_final => {}
             Line::Risk(known) => {
                 let jobs = self.jobs.get_or_init(|| Jobs::of(&self.configuration, &self.document));
-                RiskSearch::new(lab, known).run(jobs).await;
+                RiskSearch::new(lab, known).run(jobs, &self.configuration).await;
                 if effort == Effort::Full {
                     // The result tells if one of them is unsafe.
                     self.variants();
