@@ -114,6 +114,36 @@ fn contradicting_goals_get_the_nearest_ones() {
 }
 
 #[test]
+fn a_brief_search_gives_the_same_advice_with_fewer_runs() {
+    let advice = |start: fn(&Document, &Goals) -> Result<TuneSearch, document::Problems>,
+                  document: &Document,
+                  goals: &Goals| {
+        let mut search = start(document, goals).unwrap();
+        search.advance(u64::MAX);
+        let Tuning { before, proposals, conflict, nearest } = search.result().unwrap();
+        let offer = |one: &explore::Proposal| {
+            let figures =
+                [Figure::OutageSilent, Figure::TakeoverCrash].map(|figure| one.tolerances.time(figure));
+            (one.values.clone(), one.goals.clone(), figures, one.tolerances.margin, one.hazard(&before))
+        };
+        let offers: Vec<_> = proposals.iter().chain(&nearest).map(offer).collect();
+        ((offers, conflict, before.hazard()), search.runs())
+    };
+    // The second one has a conflict, and damage without a fault.
+    let unsafe_job = [("worker.A.renew.max_duration", "1m"), ("worker.A.program.2.repeat", "200")];
+    for (document, takeover) in
+        [(preset("postgres-row", &[]), None), (preset("kafka-consumer", &unsafe_job), Some(20))]
+    {
+        let goals = goals(&["outage=30s"], takeover);
+        let (whole, brief) =
+            (advice(TuneSearch::new, &document, &goals), advice(TuneSearch::brief, &document, &goals));
+        assert_eq!(brief.0, whole.0);
+        assert_eq!(brief.0.2.is_some_and(|hazard| hazard.contains("without a fault")), takeover.is_some());
+        assert!(brief.1 < whole.1);
+    }
+}
+
+#[test]
 fn a_longer_outage_costs_a_longer_takeover() {
     let mut search = TradeOffSearch::new(&preset("kubernetes", &[])).unwrap();
     while !search.advance(50) {}

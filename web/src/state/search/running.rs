@@ -105,7 +105,7 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         }
         Task::Tolerances { document } => Box::new(ToleranceSearch::new(&parse(document)?).map_err(reason)?),
         Task::Tune { document, goal } => {
-            Box::new(TuneSearch::new(&parse(document)?, &goal.goals()?).map_err(reason)?)
+            Box::new(TuneSearch::brief(&parse(document)?, &goal.goals()?).map_err(reason)?)
         }
         Task::TradeOff { document } => Box::new(TradeOffSearch::new(&parse(document)?).map_err(reason)?),
         Task::Strip { .. }

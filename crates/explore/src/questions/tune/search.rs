@@ -7,7 +7,7 @@ use super::tuner::Tuner;
 use super::{Goals, Settings, Tuning};
 use crate::kit::lab::{Shared, Task};
 use crate::kit::search::{Search, Work};
-use crate::questions::tolerances::Sheet;
+use crate::questions::tolerances::{Figure, Sheet};
 
 /// Search for a [`Tuning`], which can be interrupted at any time.
 #[derive(Debug)]
@@ -24,13 +24,30 @@ impl TuneSearch {
     /// # Errors
     /// If there is no goal, if the lock has no settings, or if the document has no tolerances.
     pub fn new(document: &Document, goals: &Goals) -> Result<Self, Problems> {
-        let (sheets, result) = (sheets_for(document, goals)?, Shared::default());
+        Ok(Self::with(sheets_for(document, goals)?, goals))
+    }
+
+    /// Starts a search for the same settings and hazards, with far fewer runs. Its sheets have only the figures of the goals,
+    /// the takeover after a crash, the overlap, and a first value of the risk from a pause.
+    ///
+    /// # Errors
+    /// See [`TuneSearch::new`].
+    pub fn brief(document: &Document, goals: &Goals) -> Result<Self, Problems> {
+        let mut sheets = sheets_for(document, goals)?;
+        let is_read =
+            |figure| matches!(figure, Figure::TakeoverCrash | Figure::Overlap) || goals.of(figure).is_some();
+        sheets.figures.retain(|figure| is_read(*figure));
+        Ok(Self::with(sheets, goals))
+    }
+
+    fn with(sheets: Sheets, goals: &Goals) -> Self {
+        let result = Shared::default();
         let shared = (sheets.clone(), goals.clone(), result.clone());
         let task = Task::new(Work::ANY, |lab| async move {
             let (sheets, goals, result) = &shared;
             result.set(Tuner { lab: &lab, sheets, goals }.tuning().await);
         });
-        Ok(Self { goals: goals.clone(), sheets, result, task })
+        Self { goals: goals.clone(), sheets, result, task }
     }
 
     pub fn settings(&self) -> &Settings {
@@ -63,7 +80,7 @@ impl TuneSearch {
 
     /// Estimates the fraction of the work that is done, from 0 to below 1.
     pub fn progress(&self) -> f64 {
-        (self.sheets.whole_sheets() / 3.0).min(0.99)
+        (self.sheets.progress() / 3.0).min(0.99)
     }
 }
 

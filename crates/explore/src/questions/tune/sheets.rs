@@ -14,6 +14,9 @@ use crate::questions::tolerances::{Effort, Figure, Sheet, Tolerances};
 pub(super) struct Sheets {
     pub(super) settings: Arc<Settings>,
     known: Shared<Vec<Known>>,
+    /// The figures of the sheets in a result.
+    pub(super) figures: Vec<Figure>,
+    in_result: Shared<Vec<Arc<Sheet>>>,
 }
 
 #[derive(Debug)]
@@ -22,15 +25,18 @@ struct Known {
     values: Option<Vec<Span>>,
     /// `None` if the values are invalid.
     sheet: Option<Arc<Sheet>>,
-    /// True if the search has asked for all figures.
-    is_whole: bool,
 }
 
 impl Sheets {
     /// `own` is the sheet of the document as it is, if the search will ask for it.
     pub(super) fn new(settings: Settings, own: Option<Arc<Sheet>>) -> Self {
-        let known = Known { values: None, sheet: own, is_whole: false };
-        Self { settings: Arc::new(settings), known: Shared::new(vec![known]) }
+        let known = Shared::new(vec![Known { values: None, sheet: own }]);
+        Self {
+            settings: Arc::new(settings),
+            known,
+            figures: Figure::ALL.to_vec(),
+            in_result: Shared::default(),
+        }
     }
 
     /// Returns figures with at least this effort; `None` if the values are invalid.
@@ -41,27 +47,33 @@ impl Sheets {
         figures: &[Figure],
         effort: Effort,
     ) -> Option<Tolerances> {
-        let place = self.known.lock().iter().position(|known| known.values.as_deref() == values);
-        let place = place.or_else(|| Some(self.add(lab, values?)))?;
-        self.known.lock()[place].is_whole |= figures == Figure::ALL;
-        let sheet = self.known.lock()[place].sheet.clone()?;
+        let sheet = self.of(lab, values)?;
         sheet.search(lab, figures, effort).await;
         Some(sheet.result(figures))
     }
 
-    /// Returns the place of the new sheet. Its run takes no turn, so that the search only ever waits for parts.
-    fn add(&self, lab: &Lab, values: &[Span]) -> usize {
-        let sheet = self.settings.with(values).and_then(|document| Sheet::of(&document)).ok();
-        lab.count(Work::of_run(0));
-        let mut known = self.known.lock();
-        known.push(Known { values: Some(values.to_vec()), sheet, is_whole: false });
-        known.len() - 1
+    /// Returns a sheet for the result. It always has a risk, which tells if data is damaged without a fault.
+    pub(super) async fn for_result(&self, lab: &Lab, values: Option<&[Span]>) -> Option<Tolerances> {
+        let (sheet, risk) = (self.of(lab, values)?, [Figure::RiskPause]);
+        self.in_result.lock().push(Arc::clone(&sheet));
+        sheet.search(lab, &self.figures, Effort::Full).await;
+        sheet.search(lab, &risk, Effort::Quick).await;
+        Some(sheet.result(&[&self.figures[..], &risk].concat()))
     }
 
-    /// Returns the sum of the progress of the sheets with all figures.
-    pub(super) fn whole_sheets(&self) -> f64 {
-        let known = self.known.lock();
-        let whole = known.iter().filter(|known| known.is_whole).filter_map(|known| known.sheet.as_ref());
-        whole.map(|sheet| sheet.progress(&Figure::ALL)).sum()
+    /// The run of a new sheet takes no turn, so that a search only ever waits for parts, which threads can share.
+    fn of(&self, lab: &Lab, values: Option<&[Span]>) -> Option<Arc<Sheet>> {
+        if let Some(known) = self.known.lock().iter().find(|known| known.values.as_deref() == values) {
+            return known.sheet.clone();
+        }
+        let sheet = self.settings.with(values?).and_then(|document| Sheet::of(&document)).ok();
+        lab.count(Work::of_run(0));
+        self.known.lock().push(Known { values: values.map(<[_]>::to_vec), sheet: sheet.clone() });
+        sheet
+    }
+
+    /// Returns the sum of the progress of the sheets for the result.
+    pub(super) fn progress(&self) -> f64 {
+        self.in_result.lock().iter().map(|sheet| sheet.progress(&self.figures)).sum()
     }
 }

@@ -48,7 +48,7 @@ impl<'a> Tuner<'a> {
     }
 
     pub(super) async fn tuning(&self) -> Option<Tuning> {
-        let before = self.sheet(None, &Figure::ALL, Effort::Full).await?;
+        let before = self.sheets.for_result(self.lab, None).await?;
         let (settings, mut proposals) = (&self.sheets.settings, Vec::new());
         if self.goals.are_met(&before) {
             let is_sound = settings.lint_error(&settings.values()).is_none();
@@ -89,7 +89,7 @@ impl<'a> Tuner<'a> {
     pub(super) async fn proposal(&self, values: Option<Vec<Span>>) -> Option<Proposal> {
         let (settings, values) = (&self.sheets.settings, values?);
         let changed = Some(&values[..]).filter(|values| *values != settings.values());
-        let sheet = self.sheet(changed, &Figure::ALL, Effort::Full).await;
+        let sheet = self.sheets.for_result(self.lab, changed).await;
         sheet.zip(settings.with(&values).ok()).map(|(sheet, document)| Proposal {
             goals: self.goals.clone(),
             set: settings.changes(&values),
