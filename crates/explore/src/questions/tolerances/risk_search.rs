@@ -71,18 +71,28 @@ impl<'a> RiskSearch<'a> {
         self.known.lock().is_final = !self.lab.is_spent();
     }
 
-    /// Changes the seed, and then moves each phase by ever smaller steps, wherever a smaller fault then does damage.
+    /// Changes the phases and the seed, wherever a smaller fault then does damage.
     async fn worsen(&mut self, mut timing: Timing, configuration: &Configuration) {
         self.try_smaller(&timing).await;
-        if self.depends_on_seed(&timing).await == Some(true) {
-            for seed in 1..=SEEDS {
-                if let Some(seeded) = timing.with_seed(seed)
-                    && self.try_smaller(&seeded).await
-                {
-                    timing = seeded;
-                }
+        self.move_phases(&mut timing, configuration).await;
+        if self.depends_on_seed(&timing).await != Some(true) {
+            return;
+        }
+        let before = self.below();
+        for seed in 1..=SEEDS {
+            if let Some(seeded) = timing.with_seed(seed)
+                && self.try_smaller(&seeded).await
+            {
+                timing = seeded;
             }
         }
+        if self.below() != before {
+            self.move_phases(&mut timing, configuration).await;
+        }
+    }
+
+    /// Moves each phase by ever smaller steps.
+    async fn move_phases(&mut self, timing: &mut Timing, configuration: &Configuration) {
         for phase in Phase::ALL {
             let mut step = millis(phase.period(configuration, &timing.survey)) / 2;
             while step > 0 {
@@ -90,7 +100,7 @@ impl<'a> RiskSearch<'a> {
                     if let Some(moved) = timing.moved(configuration, phase, span(step), is_later)
                         && self.try_smaller(&moved).await
                     {
-                        timing = moved;
+                        *timing = moved;
                         break;
                     }
                 }
