@@ -92,6 +92,7 @@ pub(crate) fn belief(
     let stop = |(set, at): &(u64, u64)| Stop {
         set: ms(*set),
         sent: ms(*set),
+        requested: None,
         reading: *at as i64 * 1_000,
         on_wall: false,
         at: ms(*at),

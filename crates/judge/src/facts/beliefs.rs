@@ -34,8 +34,10 @@ pub struct Belief {
 pub struct Stop {
     /// Time at which the holder set the stop time.
     pub set: SimTime,
-    /// Time at which the request was sent from which the stop time counts.
+    /// Time from which the stop time counts: that of the request, unless the client counts from the answer.
     pub sent: SimTime,
+    /// Time at which the holder had sent its latest renewal; `None` before the first, and in a recording.
+    pub requested: Option<SimTime>,
     /// Reading of the holder's clock at the stop time, in microseconds.
     pub reading: i64,
     /// True if the stop time is on the wall clock, false if on the monotonic clock.

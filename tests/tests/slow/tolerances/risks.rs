@@ -62,6 +62,24 @@ fn a_fence_that_is_raised_first_has_no_risk_but_the_repeated_write() {
     assert_eq!(sheet(&document, &[Figure::RiskPause]).figures[0].caveat(), None);
 }
 
+/// The lease is oldest just before a renewal is sent, also for a client that counts from the answer.
+#[test]
+fn the_shortest_harmful_pause_does_not_depend_on_the_anchor_of_a_client_that_never_gives_up() {
+    let risk = |anchor: &str| {
+        let mut document =
+            job(UNFENCED, r#"{ read = "db" }, { items = 4, steps = [{ work = "2.5s" }, { write = "db" }] }"#);
+        document
+            .set(
+                "worker.A.renew",
+                &format!("{{ anchor = '{anchor}', give_up = 'never', on_loss = 'retry' }}"),
+            )
+            .unwrap();
+        seconds(&sheet(&document, &[Figure::RiskPause]), Figure::RiskPause)
+    };
+    let (of_request, of_answer) = (risk("sent"), risk("received"));
+    assert!(of_request < 7.5 && (of_answer - of_request).abs() < 0.02, "{of_request}, {of_answer}");
+}
+
 #[test]
 fn a_pause_that_outlasts_a_fence_is_a_risk() {
     assert!(seconds(&sheet(&job(LAPSING, CLAIM), &[Figure::RiskPause]), Figure::RiskPause) > 60.0);

@@ -146,7 +146,9 @@ fn of_holds(facts: &Facts, add: &mut Add<'_>) {
         let end = hold.ended.map_or(SimTime::NEVER, |(at, _)| at);
         for (nth, stop) in hold.stops.iter().enumerate() {
             if nth > 0 {
-                add(stop.sent, hold.worker, Event::RenewalSent);
+                let is_earlier =
+                    |requested: &SimTime| requested.display_micros() < stop.sent.display_micros();
+                add(stop.requested.filter(is_earlier).unwrap_or(stop.sent), hold.worker, Event::RenewalSent);
                 add(stop.set, hold.worker, Event::Renewed);
             }
             if stop.at < hold.stops.get(nth + 1).map_or(end, |next| next.set) {

@@ -196,6 +196,7 @@ impl Fold<'_> {
         Stop {
             set: record.at,
             sent: self.clocks.when(host, SimTime::ZERO, ClockReading::Mono(sent)),
+            requested: self.state.last_renewals.get(&record.process).copied(),
             reading,
             on_wall,
             at: self.clocks.when(host, record.at, stop),

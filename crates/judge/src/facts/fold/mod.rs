@@ -92,6 +92,8 @@ pub(crate) struct FoldState {
     versions: Map<ProcessId, u64>,
     /// Highest acknowledged version at the time of each read request.
     acked_when_sent: RequestMap<u64>,
+    /// Time at which each client has sent its latest renewal.
+    last_renewals: Map<ProcessId, SimTime>,
     /// Last grant, and last decision of each store. A decision depends on the newest grant.
     last_grant: LastEvent,
     last_decisions: Map<ProcessId, LastEvent>,
@@ -195,6 +197,9 @@ impl Fold<'_> {
                 if let Some(id) = msg.sent_request_id() {
                     let acked = self.state.acked.get(&SERVICE).copied().unwrap_or(0);
                     self.state.acked_when_sent.insert(record.process, id, acked);
+                }
+                if msg.purpose() == Some(::locks::RequestPurpose::Renewal) {
+                    self.state.last_renewals.insert(record.process, record.at);
                 }
             }
             RecordKind::Sent { msg: Msg::Sidecar(msg), .. } => self.sidecar_request(id, record, msg),
