@@ -25,7 +25,7 @@ impl Cluster {
         let primary = Database::new(system, &[])?;
         let mut client = primary.client()?;
         client.batch_execute(TABLE)?;
-        claim(&mut client, "job", "a", 0.1)?.context("a free row")?;
+        lease(&mut client, "a")?;
         let (host, address) = (Host::new()?, primary.0.host.address().to_string());
         let program = system.program("pg_basebackup");
         let backup = Server::new(
@@ -47,26 +47,25 @@ impl Cluster {
         Ok(Self { primary, standby, client })
     }
 
-    /// Returns the token of a short lease, and waits for its end.
-    fn lease(&mut self, holder: &str) -> Result<i64> {
-        let token = claim(&mut self.client, "job", holder, 0.1)?.context("an expired row")?;
-        pause(300);
-        Ok(token)
-    }
-
-    /// Crashes the primary, promotes the standby, and connects to it.
-    fn fail_over(&mut self) -> Result<()> {
+    /// Crashes the primary, and promotes the standby.
+    fn fail_over(self) -> Result<Database> {
+        let Self { mut primary, standby, client } = self;
+        client.close()?;
         // Otherwise the host of the primary would still send the data of its dead process.
-        self.primary.0.host.isolate()?;
-        self.primary.crash();
-        self.standby.0.host.reconnect()?;
-        let mut client = self.standby.client()?;
-        client.batch_execute("SELECT pg_promote()")?;
-        // Now the client of the old primary learns that its connection is closed.
-        self.primary.0.host.reconnect()?;
-        self.client = client;
-        Ok(())
+        primary.0.host.isolate()?;
+        primary.crash();
+        standby.0.host.reconnect()?;
+        until("the standby", 20, || Ok(standby.client().is_ok()))?;
+        standby.client()?.batch_execute("SELECT pg_promote()")?;
+        Ok(standby)
     }
+}
+
+/// Returns the token of a short lease, and waits for its end.
+fn lease(client: &mut Client, holder: &str) -> Result<i64> {
+    let token = claim(client, "job", holder, 0.1)?.context("an expired row")?;
+    pause(300);
+    Ok(token)
 }
 
 /// Returns the tokens of A, of the holders before a failover, and of the next one. An asynchronous standby is cut off meanwhile.
@@ -77,10 +76,10 @@ pub(super) fn tokens(system: &System, is_synchronous: bool, before: &[&str], nex
     }
     let mut tokens = vec!["A 1".to_owned()];
     for holder in before {
-        tokens.push(format!("{holder} {}", cluster.lease(holder)?));
+        tokens.push(format!("{holder} {}", lease(&mut cluster.client, holder)?));
     }
-    cluster.fail_over()?;
-    tokens.push(format!("{next} {}", cluster.lease(next)?));
+    let promoted = cluster.fail_over()?;
+    tokens.push(format!("{next} {}", lease(&mut promoted.client()?, next)?));
     Ok(Observed::Answer(tokens.join(", ")))
 }
 
@@ -102,7 +101,7 @@ pub(super) fn advisory_lock(system: &System) -> Result<Observed> {
     let mut cluster = Cluster::new(system, true)?;
     let _holder = cluster.primary.holder(system)?;
     // A later commit shows that the standby has all that the primary has logged.
-    cluster.lease("b")?;
-    cluster.fail_over()?;
-    Ok(Observed::yes_or_no(cluster.client.query_one("SELECT pg_try_advisory_lock(1)", &[])?.get(0)))
+    lease(&mut cluster.client, "b")?;
+    let promoted = cluster.fail_over()?;
+    Ok(Observed::yes_or_no(promoted.client()?.query_one("SELECT pg_try_advisory_lock(1)", &[])?.get(0)))
 }
