@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use kernel::{Machine, Plan, ProcessId};
 
-use crate::copies::{self, Acknowledgement, Copies};
+use crate::copies::{self, Copies, Restart};
 use crate::kinds::prelude::*;
 
 /// Time without an answer after which Patroni replaces a primary: its `ttl`.
@@ -66,9 +66,8 @@ impl Standbys {
 
     /// Configures a server that keeps `data`. Only a server without standbys has the `durability` of that data.
     pub(crate) fn server(self, place: Place<'_>, data: AnyService, durability: Durability) -> ServerConfig {
-        let Some(Replicas { lag, down_after, .. }) = self.replicas() else { return single(data, durability) };
-        let acknowledgement = Acknowledgement::OfChanges { replicas: self.synchronous as usize };
-        let config = copies::Config::new(place.me, place.servers.clone(), lag, down_after, acknowledgement);
+        let Some(replicas) = self.replicas() else { return single(data, durability) };
+        let config = copies::Config::new(place, replicas, Restart::Asks);
         single(AnyService::Copies(Copies::new(Rc::new(config), data)), Durability::BeforeAnswer)
     }
 

@@ -118,7 +118,7 @@ impl Copies {
     /// Makes this server the primary, with the data that it has.
     pub(super) fn promote(&mut self, now: Now, out: &mut ServiceOutput) {
         self.epoch += 1;
-        self.is_primary = true;
+        (self.is_primary, self.asks_until) = (true, None);
         self.primary = self.index(self.config.me).unwrap_or_default();
         self.started_at = now.mono;
         self.peers.fill(PeerStatus::default());
@@ -126,6 +126,13 @@ impl Copies {
         self.recover(StartReason::Restart, now, out); // Replicas do not expire keys on their own.
         self.send_state(now.mono, out);
         out.must_persist = true;
+    }
+
+    /// Gives the role of the primary to the next server.
+    pub(super) fn hand_over(&mut self, out: &mut ServiceOutput) {
+        self.is_primary = false;
+        out.to_peers
+            .extend(self.other_servers().next().map(|next| (next, kinds::Peer::Copies(Peer::Promote))));
     }
 
     pub(super) fn note_promotion(&self, out: &mut ServiceOutput) {

@@ -2,8 +2,7 @@
 //!
 //! A failover promotes a replica with the data that it has. Changes that had not reached it are lost, although their clients
 //! were told otherwise, unless their [`Acknowledgement`] has waited for it. A replica gets only what the service would write to
-//! its disk. When the old primary returns, it still answers for a moment as if nothing had happened, and then drops everything
-//! that the new primary does not have.
+//! its disk. When the old primary hears from the new one, it drops everything that the new one does not have.
 //!
 //! Each replica votes when it has not heard from its primary for `down_after`, and the first one with the votes of a majority
 //! of the servers takes over. If too few replicas vote, it asks the Sentinels on the servers' hosts, which are the kernel's
@@ -29,6 +28,7 @@ pub use self::wait::Acknowledgement;
 use self::wait::DeferredReply;
 use crate::claim::{Reply, Request};
 use crate::kinds;
+use crate::kinds::prelude::{Place, Replicas};
 use crate::kinds::{AnyService, Describe, StateView};
 use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 
@@ -54,19 +54,34 @@ pub struct Config {
     pub acknowledgement: Acknowledgement,
     /// Time for which an old primary keeps its role after it has heard from a newer one.
     pub demoted_after: Span,
+    pub restart: Restart,
+}
+
+/// What a primary does when its process starts again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Restart {
+    /// It answers at once, even if it has been replaced.
+    Resumes,
+    /// It answers when a replica confirms that it still follows, or after `down_after`.
+    Asks,
+    /// It is a replica, and the next server takes over.
+    HandsOver,
 }
 
 impl Config {
     /// Returns the configuration of a primary that always accepts writes, and steps down as soon as it hears from a newer one.
-    pub fn new(
-        me: ProcessId,
-        servers: Rc<[ProcessId]>,
-        lag: Span,
-        down_after: Span,
-        acknowledgement: Acknowledgement,
-    ) -> Self {
-        let (max_lag, demoted_after) = Default::default();
-        Self { me, servers, lag, down_after, min_replicas: 0, max_lag, acknowledgement, demoted_after }
+    pub(crate) fn new(place: Place<'_>, replicas: Replicas, restart: Restart) -> Self {
+        Self {
+            me: place.me,
+            servers: Rc::clone(place.servers),
+            lag: replicas.lag,
+            down_after: replicas.down_after,
+            min_replicas: 0,
+            max_lag: Span::ZERO,
+            acknowledgement: Acknowledgement::OfChanges { replicas: replicas.wait as usize },
+            demoted_after: Span::ZERO,
+            restart,
+        }
     }
 }
 
@@ -97,6 +112,8 @@ pub struct Copies {
     votes: Votes,
     /// True if this replica has pinged the primary since it last heard from one.
     awaits_answer: bool,
+    /// Time until which a restarted primary waits for a replica that still follows it.
+    asks_until: Option<Mono>,
     /// First and last time at which this primary has heard from a newer one.
     newer_primary_seen: Option<(Mono, Mono)>,
 }
@@ -120,6 +137,7 @@ impl Copies {
             backlog: Backlog::default(),
             votes: Votes::default(),
             awaits_answer: false,
+            asks_until: None,
             newer_primary_seen: None,
         }
     }
@@ -177,6 +195,10 @@ impl Service for Copies {
         self.awaits_answer = false;
         self.newer_primary_seen = None;
         self.next_ping = now.mono + PING_EVERY;
+        let restart = (self.is_primary && start != StartReason::First).then_some(self.config.restart);
+        if restart == Some(Restart::HandsOver) {
+            self.hand_over(out);
+        }
         if self.is_primary {
             self.started_at = now.mono;
             self.note_promotion(out);
@@ -185,12 +207,17 @@ impl Service for Copies {
             self.data = Rc::clone(&self.logged);
         }
         (self.sent, self.backlog) = (Some(self.state()), Backlog::default());
+        self.asks_until = (restart == Some(Restart::Asks)).then(|| now.mono + self.config.down_after);
+        if self.asks_until.is_some() {
+            self.send_state(now.mono, out);
+        }
     }
 
     fn on_request(&mut self, caller: Caller, request: &crate::Request, now: Now, out: &mut ServiceOutput) {
+        let serves = self.is_primary && self.asks_until.is_none_or(|until| until <= now.mono);
         let refusal = match request {
-            crate::Request::Claim(_) if !self.is_primary => Reply::Failed("not the primary").into(),
-            _ if !self.is_primary => kinds::Reply::NoLeader,
+            crate::Request::Claim(_) if !serves => Reply::Failed("not the primary").into(),
+            _ if !serves => kinds::Reply::NoLeader,
             crate::Request::Claim(claim)
                 if !matches!(**claim, Request::Query { .. }) && self.lacks_replicas(now.mono) =>
             {
@@ -248,6 +275,7 @@ impl Service for Copies {
             Peer::Ack { epoch: PING_EPOCH, .. } if self.is_primary => self.send_state(now.mono, out),
             &Peer::Ack { epoch, offset } if epoch == self.epoch && self.is_primary => {
                 self.peers[index] = PeerStatus { last_heard: Some(now.mono), offset, has_followed: true };
+                self.asks_until = None;
                 self.answer_deferred(now.mono, out);
             }
             Peer::Ack { .. } | Peer::Promote => {}

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::{Machine, Plan, ProcessId};
 
 use super::{Hazelcast, Partition, Protocol};
-use crate::copies::{self, Acknowledgement, Copies};
+use crate::copies::{self, Copies, Restart};
 use crate::kinds::prelude::*;
 use crate::replicated::MemberConfig;
 
@@ -185,10 +185,8 @@ impl LockKind for Settings {
             return ServerConfig::Member(Rc::new(MemberConfig { keeps_log: self.persistence, ..member }));
         }
         let mut service = AnyService::Hazelcast(Partition::new(state));
-        if let Some(Replicas { lag, down_after, .. }) = self.backups() {
-            let acknowledgement = Acknowledgement::OfChanges { replicas: 0 };
-            let config =
-                copies::Config::new(place.me, place.servers.clone(), lag, down_after, acknowledgement);
+        if let Some(backups) = self.backups() {
+            let config = copies::Config::new(place, backups, Restart::HandsOver);
             service = AnyService::Copies(Copies::new(Rc::new(config), service));
         }
         single(service, Durability::Never)

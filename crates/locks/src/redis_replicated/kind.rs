@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::{Machine, Plan, ProcessId};
 
 use crate::claim::ClaimRule;
-use crate::copies::{self, Acknowledgement, Config, Copies};
+use crate::copies::{self, Acknowledgement, Config, Copies, Restart};
 use crate::kinds::prelude::*;
 use crate::redis::{self, Persistence, Redis, RedisRelease, RedisToken};
 
@@ -171,6 +171,7 @@ impl LockKind for Settings {
                 timeout: self.wait_timeout.0,
             },
             demoted_after: self.demoted_after.0,
+            restart: Restart::Resumes,
         };
         let keys =
             Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use kernel::{ProcessId, Span};
 use locks::claim::{self, Reply, Request};
-use locks::copies::{Acknowledgement, Config, Copies};
+use locks::copies::{Acknowledgement, Config, Copies, Restart};
 use locks::redis::Redis;
 use locks::service;
 use locks::{AnyService, ClientKind, Freed, Note, Policy, ServerConfig, Token};
@@ -47,6 +47,7 @@ impl Replicated {
                 max_lag: s(3),
                 acknowledgement: Acknowledgement::OfGrants { replicas: self.wait, timeout: s(1) },
                 demoted_after: self.demoted_after,
+                restart: Restart::Resumes,
             };
             let service = Copies::new(Rc::new(config), AnyService::Redis(Redis::new(true, Token(14))));
             let service = AnyService::Copies(service);
