@@ -40,8 +40,7 @@ pub(crate) struct Summary {
 impl Summary {
     fn of(column: FixColumn, cell: Option<&FixCell>) -> Self {
         let repeats_write = cell.is_some_and(FixCell::is_own_retry);
-        let mark =
-            if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, |cell| cell.least_mark) };
+        let mark = if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, FixCell::mark) };
         Self {
             worst: (mark, column),
             repeats_write,
