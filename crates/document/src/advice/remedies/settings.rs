@@ -6,7 +6,8 @@ use locks::Replicas;
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::model::{
-    Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreCheck, TimeoutAction, Wait, Worker,
+    Anchor, Client, FailureAction, Fault, Feature, GiveUp, Scenario, Store, StoreCheck, TimeoutAction, Wait,
+    Worker,
 };
 use format::base::{FaultKey, HostKey, LockKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use format::syntax::value::Value;
@@ -214,7 +215,13 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let every = text(rounded_down(client.ttl.scaled(1, 100)).max(Span::from_secs(1)));
             (client.worker.wait == Some(Wait::Skip)).then(|| format!("{{ poll = \"{every}\" }}"))
         }),
-        Kind::GiveUpLater => edits.workers(WorkerKey::RENEW_GIVE_UP, "stop-time", &gives_up_early),
+        Kind::GiveUpLater => {
+            edits.workers(WorkerKey::RENEW_GIVE_UP, "stop-time", &gives_up_early);
+            // From a failure on, a whole lease would outlast the real one.
+            edits.workers(WorkerKey::RENEW_ANCHOR, "sent", &|client| {
+                gives_up_early(client) && client.anchor == Anchor::Failure
+            });
+        }
         Kind::StopAtFirstError => edits.workers(WorkerKey::RENEW_GIVE_UP, "first-error", &|client| {
             client.renews && client.give_up != GiveUp::FirstError
         }),
