@@ -63,7 +63,7 @@ impl Run {
     }
 
     /// Names a lag on which the result rests: one that the document does not state, or none at all.
-    fn assumption_about_lag(&self) -> Option<String> {
+    pub(super) fn assumption_about_lag(&self) -> Option<String> {
         let lock = &self.scenario.lock;
         let has_new_leader =
             self.facts.leader_terms.windows(2).any(|terms| terms[0].process != terms[1].process);

@@ -76,7 +76,17 @@ impl Narrator<'_> {
                 let when = if before.worker == next.worker {
                     format!("again at {at}")
                 } else if before.end(next.granted).is_none() {
-                    format!("at {at} while {} still held it", topology.name(before.worker))
+                    let server = |lease: &Lease| Some(lease.deadlines.first()?.server);
+                    let region = server(next)
+                        .filter(|region| scenario.lock.has_regions() && Some(*region) != server(before));
+                    let lack = |region| {
+                        format!(": {} had no copy of {} grant", topology.name(region), owner(before.worker))
+                    };
+                    format!(
+                        "at {at} while {} still held it{}",
+                        topology.name(before.worker),
+                        region.map(lack).unwrap_or_default()
+                    )
                 } else {
                     format!("at {at}{}", self.after_late_release(fact.at))
                 };
