@@ -1,6 +1,7 @@
 //! A model with a product's name behaves as that product does when nobody has configured it. Each safer behavior is a key.
 
 use document::Document;
+use document::model::Client;
 use document::remedies::RemedyKind;
 use kernel::Span;
 use scenario::simulate;
@@ -100,6 +101,13 @@ fn a_session_of_hazelcast_lasts_a_minute_in_each_mode() {
 }
 
 #[test]
+fn a_backup_of_hazelcast_takes_over_from_a_member_that_restarts() {
+    let restart = faults(&["kind = 'crash', on = 'n1', at = '2s', for = '3s'"]);
+    let run = run(&job("kind = 'hazelcast'", ""), &[("fault", &restart)]);
+    assert_eq!((holders(&run), run.verdict.lost_acks), (vec![("A", 1), ("B", 71)], 0));
+}
+
+#[test]
 fn stored_keys_keep_their_meaning() {
     let lock = |keys: &str, worker: &str| {
         Document::parse(&format!("version = 1{}", job(keys, worker))).unwrap().scenario().unwrap().lock
@@ -155,5 +163,23 @@ fn a_client_that_waits_long_for_its_answer_starts_on_a_grant_that_is_late() {
         let text = job("kind = 'postgres-row', ttl = '15s'", &format!("client = '{client}',"));
         assert_eq!(holders(&run(&text, &[("fault", &late)])), [("A", 13)], "{client}");
         assert_eq!(holders(&run(&text, &[("fault", &held)])), [("A", 2)], "{client}");
+    }
+}
+
+#[test]
+fn a_holder_that_tries_to_renew_until_its_lease_ends_stops_within_its_session() {
+    for kind in ["zookeeper", "etcd"] {
+        let mut document = document(
+            &job(&format!("kind = '{kind}', ttl = '10s'"), "renew.give_up = { after = '2s' },"),
+            &[],
+        );
+        let scenario = document.scenario().unwrap();
+        document.remedy(&scenario, RemedyKind::GiveUpLater, None).unwrap().apply(&mut document).unwrap();
+        let scenario = document.scenario().unwrap();
+        assert_eq!(
+            Client::of(&scenario, &scenario.worker[0]).gives_up_after(),
+            Some(Span::from_secs(10)),
+            "{kind}"
+        );
     }
 }

@@ -117,17 +117,15 @@ fn a_rollback_and_a_repeated_index_count_only_where_the_store_relies_on_them() {
 }
 
 #[test]
-fn a_failover_that_is_survived_without_lag_or_with_an_assumed_one_has_that_condition() {
+fn a_failover_that_is_survived_without_lag_has_that_condition() {
     let failover = ("fault", "[{ id = 'f', kind = 'failover', at = '5s', for = '10s' }]");
     let conditions = |edits: &[(&str, &str)]| {
         let run = fencepost_tests::played("double-charge", Some("fenced"), edits);
         assert!(!run.assessment.is_unsafe);
         [run.banner(Move::Opened).condition.is_some(), Evidence::of(&run.scenario).condition().is_some()]
     };
-    let no_lag = ("lock.lag", "0s");
-    assert_eq!(conditions(&[failover]), [true, false]);
-    assert_eq!(conditions(&[failover, no_lag]), [true; 2]);
+    assert_eq!(conditions(&[failover]), [true; 2]);
     assert_eq!(conditions(&[]), [false; 2]);
     assert_eq!(conditions(&[failover, ("lock.lag", "100ms")]), [false; 2]);
-    assert_eq!(conditions(&[failover, no_lag, ("lock.wait", "1")]), [false; 2]);
+    assert_eq!(conditions(&[failover, ("lock.wait", "1")]), [false; 2]);
 }

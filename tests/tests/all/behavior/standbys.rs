@@ -1,7 +1,7 @@
 //! PostgreSQL with standbys.
 
 use document::remedies::RemedyKind;
-use scenario::Run;
+use scenario::{Move, Run};
 
 use super::{document, error, faults, holders, remedies, run};
 
@@ -39,6 +39,16 @@ fn a_failover_within_the_lag_loses_the_grant_and_issues_its_token_again() {
 }
 
 #[test]
+fn a_failover_names_a_lag_that_the_document_does_not_state() {
+    let has_condition = |changes: &[(&str, &str)]| run(JOB, changes).banner(Move::Opened).condition.is_some();
+    for at in ["1.05s", "1.15s"] {
+        assert!(has_condition(&[("fault", &failover(at))]), "{at}");
+        assert!(!has_condition(&[("fault", &failover(at)), ("lock.lag", "100ms")]), "{at}");
+    }
+    assert!(!has_condition(&[]));
+}
+
+#[test]
 fn a_longer_lag_loses_older_grants() {
     let run = run(JOB, &[("lock.lag", "900ms"), ("fault", &failover("1.8s"))]);
     assert_eq!((tokens(&run), run.verdict.duplicates), (vec![1, 1], 1));
@@ -72,6 +82,15 @@ fn a_synchronous_commit_takes_the_lag_and_waits_while_the_standby_is_down() {
     let down = faults(&["kind = 'crash', on = 'n2', at = '0.5s', for = '20s'"]);
     assert!(granted(&[SYNCHRONOUS, ("fault", &down)]) > 20_500);
     assert_eq!(granted(&[SYNCHRONOUS, THREE, ("fault", &down)]), 1_104);
+}
+
+#[test]
+fn a_primary_that_restarts_grants_nothing_unless_its_standby_still_follows() {
+    for millis in (3_000..7_000).step_by(50) {
+        let fault = faults(&[&format!("kind = 'failover', at = '0s', for = '{millis}ms'")]);
+        let run = run(JOB, &[("worker.A.wait", "{ poll = '50ms' }"), ("fault", &fault)]);
+        assert_eq!((run.facts.leases.len(), run.verdict.stale_accepted), (2, 0), "{fault}");
+    }
 }
 
 #[test]

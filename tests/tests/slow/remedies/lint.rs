@@ -15,7 +15,7 @@ fn findings_are_true_for_the_worker_and_the_service() {
         ("work-after-loss-not-measured", Rule::LateStop, "including 6 s of shutdown steps"),
         ("lint-worker-ttl", Rule::UncheckedWrites, "its lease (40 s)"),
         ("lint-consul-pause", Rule::UncheckedWrites, "55 s after A's last renewal"),
-        ("lint-sentences", Rule::LockLostOnFailover, "does not have the latest locks"),
+        ("lint-sentences", Rule::LockLostOnFailover, "does not have the locks of the last 100 ms"),
         ("lint-sentences", Rule::RareRenewals, "its lease ends after 8 s"),
         ("lint-misses-reservation-ttl", Rule::FenceExpires, "ends a reservation 3 s after the claim"),
         ("lint-fix-causes-harm", Rule::WallClockLease, "check both clocks"),

@@ -292,7 +292,7 @@ fn a_single_writer_is_handed_over_without_overlap_unless_the_wait_is_too_short()
 #[test]
 fn a_felix_grants_once_on_a_quorum_loses_claims_with_a_leader_and_repeats_versions_in_memory() {
     let felix = |more: &str| format!("kind = \"felix\"\nttl = \"4s\"\n{more}");
-    let quorum = felix("nodes = [\"n1\", \"n2\", \"n3\"]");
+    let quorum = felix("nodes = [\"n1\", \"n2\", \"n3\"]\nconsistency = \"quorum\"");
     assert_never(&quorum, &[Nothing, Crashes, WorkersClocks, Deaths], has_overlap);
     assert_never(&quorum, &[Nothing, Crashes, ServersClocks, Deaths], has_repeated_token);
     assert_never(&quorum, &[Crashes], has_lost_grant);

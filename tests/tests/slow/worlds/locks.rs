@@ -104,6 +104,7 @@ impl Draw {
                 self.pair("ttl", "\"6s\"");
                 let every = self.ms(500, 3_000);
                 self.pair("session_heartbeat", every);
+                self.pair("persistence", true);
                 self.elections();
             }
             "chubby" => {
@@ -196,6 +197,8 @@ impl Draw {
                     self.guarantees = Guarantees { is_durable: false, tokens_increase: false };
                 } else if self.once_in(2) {
                     self.pair("lease_free_reads", true);
+                } else {
+                    self.pair("consistency", "\"quorum\"");
                 }
             }
             "lab" => {

@@ -6,6 +6,7 @@
 //! only that scenario and prints its document and its events; `WORLD_TRACE=1` also prints the
 //! trace.
 
+mod copies;
 pub(crate) mod draw;
 mod faults;
 mod folds;
