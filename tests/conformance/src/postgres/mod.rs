@@ -14,7 +14,7 @@ use postgres::{Client, NoTls, SimpleQueryMessage};
 use crate::network::Host;
 use crate::recording::Observed;
 use crate::script::{Player, duration};
-use crate::server::{Clock, Server, complete, folder, installed, line};
+use crate::server::{Clock, Server, folder, installed, line};
 use crate::system::{Measure, System};
 use crate::wait::{at_once, between, pause, until};
 
