@@ -57,7 +57,7 @@ pub struct Config {
     pub restart: Restart,
 }
 
-/// What a primary does when its process starts again.
+/// Behavior of a primary whose process starts again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Restart {
     /// It answers at once, even if it has been replaced.

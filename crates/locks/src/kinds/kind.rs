@@ -148,7 +148,7 @@ pub struct Phrases {
     pub on_release: &'static str,
     /// Reason why a waiting worker is notified.
     pub told: &'static str,
-    /// What promotes a replica.
+    /// Name of the part that promotes a replica, such as "Sentinel".
     pub promoter: &'static str,
 }
 

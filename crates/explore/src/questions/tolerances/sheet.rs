@@ -30,7 +30,7 @@ pub(crate) struct Sheet {
     jobs: OnceLock<Jobs>,
 }
 
-/// What is known about a figure.
+/// The results so far for one figure.
 #[derive(Debug)]
 enum Line {
     Case(Shared<WorstCase>),
