@@ -43,13 +43,7 @@ fn a_world_is_sane_in_each_mode_and_its_run_is_explained() {
             println!("{mode:?}");
             let guarantees = Guarantees { is_durable: false, tokens_increase: false };
             let text = document.text().to_string();
-            let world = RandomScenario {
-                text,
-                guarantees,
-                is_protected: false,
-                disks_are_durable: false,
-                ..world.clone()
-            };
+            let world = RandomScenario { text, guarantees, is_protected: false, disks_are_durable: false };
             let scenario = document.scenario().unwrap();
             let run = simulate(&scenario).explained();
             invariants::check(&world, &scenario, &run);
