@@ -309,10 +309,6 @@ impl Member {
             }
             Input::Timer(MemberTimer::Raft(timer)) => {
                 self.raft.on(Input::Timer(timer), now.mono, &mut MapOutbox::new(out));
-                if self.config.connects_to_leader && timer == raft::Timer::Heartbeat {
-                    // Both ends of a connection time out together (ZooKeeper: `Leader.lead`, `LearnerHandler.synced`).
-                    self.raft.step_down_if_cut_off(now.mono, &mut MapOutbox::new(out));
-                }
             }
             Input::Timer(MemberTimer::Service) => {
                 self.next_deadline = None;

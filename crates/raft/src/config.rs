@@ -26,6 +26,9 @@ pub struct Config {
     /// section 6.2), and makes voters ignore candidates while they hear from a leader (section
     /// 4.2.3). A single switch, as in etcd.
     pub check_quorum: bool,
+    /// Time without an answer of a majority after which a leader steps down with its next heartbeat. It replaces the check in
+    /// each election timeout, which can take twice as long.
+    pub gives_up_after: Option<Span>,
     /// Method by which a leader confirms that it still leads before it answers a linearizable read.
     pub reads: Reads,
     /// Maximum number of entries in one append.
@@ -109,6 +112,7 @@ impl Config {
             leaderless: election,
             pre_vote: true,
             check_quorum: true,
+            gives_up_after: None,
             reads: Reads::ReadIndex,
             entries_per_append_max: 64,
             entries_kept_behind: 16,

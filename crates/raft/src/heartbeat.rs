@@ -14,7 +14,12 @@ impl<A: App> Raft<A> {
                 out.arm(Timer::Election, postponed);
             }
             out.arm(Timer::Heartbeat, now + self.config.heartbeat);
+            let is_cut_off =
+                self.config.gives_up_after.is_some_and(|after| leader.is_cut_off(self.position, after, now));
             self.send_heartbeats(now, out);
+            if is_cut_off {
+                self.follow(self.term, None, now, out);
+            }
         }
     }
 
@@ -88,7 +93,10 @@ impl<A: App> Raft<A> {
     /// an unfinished transfer of leadership (etcd: `tickHeartbeat`).
     pub(crate) fn check_quorum(&mut self, now: Mono, out: &mut impl Outbox<RaftTypes<A>>) {
         let State::Leader(leader) = &mut self.state else { return };
-        if self.config.check_quorum && !leader.heard_majority_in_window(self.position) {
+        if self.config.check_quorum
+            && self.config.gives_up_after.is_none()
+            && !leader.heard_majority_in_window(self.position)
+        {
             return self.follow(self.term, None, now, out);
         }
         leader.window_began = now;
@@ -103,15 +111,6 @@ impl<A: App> Raft<A> {
             out.note(Note::TransferAborted { to });
         }
         out.arm(Timer::Election, leader.schedule_check(now, &self.config));
-    }
-
-    /// Makes a leader step down if no majority has answered for a minimum election timeout. A server that calls this with
-    /// every heartbeat notices that at once. The regular quorum check can take twice as long.
-    pub fn step_down_if_cut_off(&mut self, now: Mono, out: &mut impl Outbox<RaftTypes<A>>) {
-        let State::Leader(leader) = &self.state else { return };
-        if leader.is_cut_off(self.position, self.config.election.min, now) {
-            self.follow(self.term, None, now, out);
-        }
     }
 
     /// Handles a message that could not be delivered (etcd: `MsgUnreachable`, `MsgSnapStatus`).

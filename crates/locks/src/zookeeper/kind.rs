@@ -175,6 +175,8 @@ impl LockKind for Settings {
         let (silence, election) = (self.tick.0.times(self.sync_limit), self.election_timeout.0);
         config.raft.leaderless = ElectionTimeout::uniform(election, election.scaled(5, 3));
         config.raft.election = ElectionTimeout::uniform(silence + election, silence + election.times(2));
+        // The leader counts its followers once per tick (`Leader.lead`). The latest count is the worst for a holder.
+        config.raft.gives_up_after = Some(silence + self.tick.0);
         ServerConfig::Member(Rc::new(config))
     }
 

@@ -35,11 +35,11 @@ fn a_longer_timeout_always_ends_the_hold_later() {
 }
 
 #[test]
-fn a_leader_that_is_cut_off_steps_down_after_the_sync_limit() {
+fn a_leader_that_is_cut_off_steps_down_one_tick_after_the_sync_limit() {
     for at in [1, 5, 9, 11] {
         let cut = faults(&[&format!(r#"kind = "partition", from = "n1", to = ["n2", "n3"], at = "{at}s""#)]);
         let until = run(LEADER, &[("fault", &cut)]).facts.leader_terms[0].until.unwrap();
-        assert_eq!(until.as_micros() / 1_000_000, at + 10);
+        assert_eq!(until.as_micros() / 1_000_000, at + 12);
     }
 }
 
