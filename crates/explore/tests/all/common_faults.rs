@@ -58,7 +58,7 @@ fn something_happens_in_nearly_every_story() {
         }
     }
     refused.dedup();
-    assert_eq!(refused, ["redlock", "handover", "none", "row-lock", "global-table"]);
+    assert_eq!(refused, ["redlock", "handover", "none", "row-lock"]);
     // `row-lock` has no lock service. In `raft` and `two-leaders`, the holder and the leader share a clock.
     quiet.retain(|case| !case.starts_with("row-lock"));
     // Nothing but an operator frees a lock without expiry whose holder is dead.
@@ -164,6 +164,17 @@ fn the_playground_is_broken_by_a_slow_worker_or_a_fast_server_and_not_by_a_fast_
     let offer = explore::fault_offer(&document, &run(&document), &id).unwrap();
     assert!(run(&offer.document).verdict.duplicates > 0);
     assert_eq!(keys(&(offer.document, offer.fault)), "clock-jump n1 2s 5s");
+}
+
+#[test]
+fn a_failover_of_a_global_table_stops_a_region() {
+    let document = calm("global-table");
+    for (on, region) in [("A", "east"), ("west", "west")] {
+        let (document, id) =
+            add(&document, CommonFault::Failover, &Placement::On(on.to_owned(), SimTime::from_secs(1)));
+        let values = ["kind", "on"].map(|key| document.get(&format!("fault.{id}.{key}")).unwrap());
+        assert_eq!(values.map(|value| value.trim_matches('"').to_owned()), ["crash", region]);
+    }
 }
 
 #[test]

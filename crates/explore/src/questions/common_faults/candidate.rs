@@ -170,6 +170,11 @@ pub(super) fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, Pr
             let to = if is_worker && !scenario.lock.nodes().is_empty() { "lock" } else { "others" };
             lengths(Form::Partition(to), &[long, long.times(2)])
         }
+        // A global table has no leader. A region fails, and its workers may switch to another.
+        CommonFault::Failover if scenario.lock.has_regions() => {
+            let first = run.topology.group(Group::LockService).next().map_or(target, |region| region.process);
+            vec![(Form::Crash, if group(run, target) == Group::LockService { target } else { first }, long)]
+        }
         CommonFault::Failover => {
             // An election takes seconds, however short the lease is.
             let short = sizes::rounded_up(sizes::lease(scenario).scaled(1, 2)).max(Span::from_secs(5));

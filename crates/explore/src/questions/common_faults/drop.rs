@@ -6,7 +6,7 @@ use kernel::{ProcessId, SimTime, Span};
 use scenario::{Preview, Run};
 
 use super::candidate::{Site, forms, least_length};
-use super::{CommonFault, Continued, Refusal, no_failover, sizes};
+use super::{CommonFault, Continued, Refusal, check_failover, sizes};
 use crate::kit::catalogue::{before_writes, leader};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::{span, steps};
@@ -54,8 +54,8 @@ impl FaultDrop {
     /// If the process cannot have such a fault.
     pub fn new(document: &Document, run: &Run, picked: PickedFault, on: &str) -> Result<Self, Refusal> {
         let process = run.topology.process(on).ok_or_else(|| Refusal::NoProcess(on.to_owned()))?;
-        if picked.is_failover() && !run.scenario.lock.has_failover() {
-            return Err(no_failover(run));
+        if picked.is_failover() {
+            check_failover(run)?;
         }
         let (form, length) = match picked {
             PickedFault::Common(fault) => common_size(run, fault, process),

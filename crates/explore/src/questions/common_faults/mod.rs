@@ -113,8 +113,8 @@ pub fn add_common_fault(
     // Candidates are simulated, so they cannot be compared with a recording.
     let simulated = run.is_recorded().then(|| simulate(&run.scenario));
     let run = simulated.as_ref().unwrap_or(run);
-    if fault == CommonFault::Failover && !run.scenario.lock.has_failover() {
-        return Err(no_failover(run));
+    if fault == CommonFault::Failover {
+        check_failover(run)?;
     }
     let candidates = match placement {
         Placement::Near(playhead) => candidate::near(run, fault, *playhead),
@@ -183,10 +183,13 @@ fn hits(run: &Run, id: &str) -> bool {
         .any(|block| usize::from(block.fault.0) == nth && block.target != FaultTarget::NotFound)
 }
 
-fn no_failover(run: &Run) -> Refusal {
-    if run.scenario.lock.nodes().is_empty() {
-        Refusal::NothingToFailOver
+fn check_failover(run: &Run) -> Result<(), Refusal> {
+    let lock = &run.scenario.lock;
+    if lock.has_failover() || lock.has_regions() {
+        Ok(())
+    } else if lock.nodes().is_empty() {
+        Err(Refusal::NothingToFailOver)
     } else {
-        Refusal::IndependentServers { service: run.terms.service_as_subject().to_owned() }
+        Err(Refusal::IndependentServers { service: run.terms.service_as_subject().to_owned() })
     }
 }
