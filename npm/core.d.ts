@@ -649,6 +649,10 @@ export interface Evidence {
   recording: string | null;
   /** The entries of `not_modelled` that could turn a safe result into damage. */
   could_do_damage?: string[];
+  /** The entries of `could_do_damage` that make a result without damage unknown. */
+  leaves_open?: string[];
+  /** Lines of the document that rule out such damage, as `deployment = ["no-standby"]`. */
+  rests_on?: string[];
 }
 
 /** A run that went wrong. */

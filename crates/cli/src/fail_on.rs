@@ -51,6 +51,7 @@ pub(crate) enum Finding {
 /// Of several reasons, the greatest is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Reason {
+    LeftOut,
     NoResult,
     AtRisk,
     NotSettled,
@@ -66,6 +67,7 @@ pub(crate) enum Reason {
 impl Reason {
     const fn text(self) -> &'static str {
         match self {
+            Self::LeftOut => "the model leaves out something that could do damage with these faults",
             Self::NoResult => "a cell has no result",
             Self::AtRisk => "a cell is at risk",
             Self::NotSettled => "a run has not settled",
@@ -95,6 +97,11 @@ impl Findings {
         Self { damage: self.damage.max(other.damage), violation: self.violation.max(other.violation) }
     }
 
+    /// Makes an absent finding unknown if the model leaves the effect of the faults open.
+    fn unless_open(self, is_open: bool) -> Self {
+        if is_open { self.worst(Self::both(Finding::Unknown(Reason::LeftOut))) } else { self }
+    }
+
     /// Judges a run after continuing it until it has settled, because the scenario can end before the damage.
     pub(crate) fn of_run(run: &Run) -> Self {
         let is_cut_short = run.stopped_at.is_some();
@@ -106,7 +113,7 @@ impl Findings {
         if run.assessment.violates_safety(&run.verdict) {
             findings.violation = Finding::Present;
         }
-        findings
+        findings.unless_open(run.is_left_open())
     }
 
     fn of_assessment(assessment: Assessment, verdict: &Verdict) -> Self {
@@ -148,6 +155,8 @@ impl Findings {
             Finding::Unknown(Reason::NoneJudged)
         } else if !answer.has_covered_each_fault() {
             Finding::Unknown(Reason::NotCovered)
+        } else if answer.is_left_open() {
+            Finding::Unknown(Reason::LeftOut)
         } else {
             Finding::Absent
         };
@@ -191,6 +200,7 @@ impl Findings {
                     Finding::Absent
                 },
             }
+            .unless_open(cell.is_left_open())
         }
     }
 }

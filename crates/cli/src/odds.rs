@@ -4,6 +4,7 @@ mod text;
 
 use anyhow::{Result, bail};
 use document::model::Scenario;
+use document::product::Evidence;
 use document::text::join_words;
 use document::{FaultKey, NetworkKey, Owner, Path};
 use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Outcome, Vary, report};
@@ -71,7 +72,8 @@ pub(crate) fn report(
     let is_incomplete = |(time, exposure): &(HarmfulTime, Exposure)| {
         time.incidents(exposure).certainty == Certainty::Incomplete
     };
-    let leaves_harm_open = odds.share(Outcome::Unknown) > 0.0 && odds.share(Outcome::Harm) == 0.0;
+    let has_unknown = odds.share(Outcome::Unknown) > 0.0 || Evidence::of(scenario).is_open();
+    let leaves_harm_open = has_unknown && odds.share(Outcome::Harm) == 0.0;
     let is_complete =
         odds.is_complete() && !leaves_harm_open && !incidents.as_ref().is_some_and(is_incomplete);
     if format == OddsFormat::Json {

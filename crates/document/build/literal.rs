@@ -17,7 +17,7 @@ const STRUCTS: [(&str, &str); 11] = [
     ("new", "LockPart"),
 ];
 /// Keys of words, with their enums.
-const ENUMS: [(&str, &str); 12] = [
+const ENUMS: [(&str, &str); 14] = [
     ("second_acquire", "SecondAcquire"),
     ("known", "Question"),
     ("fixed_behavior", "FixedBehavior"),
@@ -27,6 +27,8 @@ const ENUMS: [(&str, &str); 12] = [
     ("sort", "Sort"),
     ("kind", "RemedyKind"),
     ("faults", "FaultKind"),
+    ("hits", "Part"),
+    ("settled_by", "Deployment"),
     ("target", "Target"),
     ("purpose", "Purpose"),
     ("client", "Preset"),
@@ -34,7 +36,9 @@ const ENUMS: [(&str, &str); 12] = [
 const DURATIONS: [&str; 4] = ["least", "most", "unit", "minus"];
 const FRACTIONS: [&str; 3] = ["share", "at_least", "most_of_lease"];
 /// Keys whose fields are options.
-const OPTIONAL: [&str; 11] = [
+const OPTIONAL: [&str; 13] = [
+    "hits",
+    "settled_by",
     "measured",
     "outdated",
     "role",

@@ -1,6 +1,6 @@
-//! The standbys of a PostgreSQL server, which both of its kinds of lock can have.
+//! The optional standbys of a server: that of both kinds of lock in PostgreSQL, and the one under a queue.
 //!
-//! A standby replays the primary's write-ahead log, so it has the rows and lacks the advisory locks.
+//! A standby of PostgreSQL replays the primary's write-ahead log, so it has the rows and lacks the advisory locks.
 //!
 //! Source: PostgreSQL's documentation, "High Availability, Load Balancing, and Replication".
 
@@ -10,9 +10,6 @@ use kernel::{Machine, Plan, ProcessId};
 
 use crate::copies::{self, Copies, Restart};
 use crate::kinds::prelude::*;
-
-/// Time without an answer after which Patroni replaces a primary: its `ttl`.
-const DOWN_AFTER: Span = Span::from_secs(30);
 
 /// The keys of a lock that concern its standbys.
 #[derive(Clone, Copy)]
@@ -27,7 +24,7 @@ impl Standbys {
     fn replicas(self) -> Option<Replicas> {
         (self.count > 0).then(|| Replicas {
             lag: self.lag.map_or(copies::ASSUMED_LAG, Span::from),
-            down_after: self.down_after.map_or(DOWN_AFTER, Span::from),
+            down_after: self.down_after.map_or(copies::DOWN_AFTER, Span::from),
             wait: self.synchronous,
             wait_timeout: Span::ZERO,
         })
@@ -64,11 +61,17 @@ impl Standbys {
         }
     }
 
-    /// Configures a server that keeps `data`. Only a server without standbys has the `durability` of that data.
-    pub(crate) fn server(self, place: Place<'_>, data: AnyService, durability: Durability) -> ServerConfig {
+    /// Configures a server that keeps `data`. `restart` applies to a primary with standbys.
+    pub(crate) fn server(
+        self,
+        place: Place<'_>,
+        data: AnyService,
+        durability: Durability,
+        restart: Restart,
+    ) -> ServerConfig {
         let Some(replicas) = self.replicas() else { return single(data, durability) };
-        let config = copies::Config::new(place, replicas, Restart::Asks);
-        single(AnyService::Copies(Copies::new(Rc::new(config), data)), Durability::BeforeAnswer)
+        let config = copies::Config::new(place, replicas, restart);
+        single(AnyService::Copies(Copies::new(Rc::new(config), data)), durability)
     }
 
     pub(crate) fn connect<M: Machine>(self, servers: &[ProcessId], plan: &mut Plan<M>) {

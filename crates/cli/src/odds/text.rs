@@ -47,6 +47,14 @@ const ROWS_MAX: usize = 30;
 
 pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
     let mut out = paragraph(&scenario.title) + "\n";
+    let evidence = if odds.share(Outcome::Safe) > 0.0 { Evidence::of(scenario) } else { Evidence::default() };
+    let condition = evidence.condition().unwrap_or_default();
+    if evidence.is_open() {
+        out += &paragraph(&format!(
+            "Where these runs have no damage, the outcome in a real system is unknown. {condition}"
+        ));
+        out.push('\n');
+    }
     match (&odds.second, odds.rows.as_slice()) {
         (None, [(_, strip)]) => {
             one(&mut out, vary, strip, odds.longest_safe.as_ref(), target(scenario, vary))
@@ -58,9 +66,7 @@ pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
     }
     out.push('\n');
     out += &proof(odds);
-    if odds.share(Outcome::Safe) > 0.0
-        && let Some(condition) = Evidence::of(scenario).condition()
-    {
+    if !evidence.is_open() && !condition.is_empty() {
         out += &paragraph(&condition);
     }
     out

@@ -2,6 +2,8 @@
 
 use crate::common::fencepost;
 
+const NO_STANDBY: &str = "--set deployment=['no-standby']";
+
 /// Checks the exit codes of a command with `damage` and with `unsafe`, and that code 3 has a reason.
 #[track_caller]
 fn check(line: &str, expected: [i32; 2]) {
@@ -47,8 +49,10 @@ fn a_search_passes_only_if_it_has_looked_for_the_finding() {
 #[test]
 fn each_named_row_of_a_comparison_counts() {
     let lab = "compare lab --set worker.A.store_timeout=10000h";
-    check(&format!("{lab} --locks postgres-row --fence"), [0, 0]);
-    check(&format!("{lab} --locks postgres-row,none"), [3, 1]);
+    // A standby loses the grant.
+    check(&format!("{lab} --locks postgres-row --fence"), [3, 1]);
+    check(&format!("{lab} --locks postgres-row --fence {NO_STANDBY}"), [0, 0]);
+    check(&format!("{lab} --locks postgres-row,none {NO_STANDBY}"), [3, 1]);
     check("compare none --locks none", [1, 1]);
     // The lock has no token, so the fence rejects every write.
     check("compare lab --locks redlock --fence", [3, 3]);
@@ -66,7 +70,10 @@ fn the_holders_own_retry_is_damage_for_each_command() {
         check(&format!("compare {file} {set} --locks postgres-row"), [1, 1]);
     }
     check(&format!("run {file} --set store.db.kind=versioned-row"), [0, 0]);
-    check(&format!("compare {file} --set store.db.kind=versioned-row --locks postgres-row"), [0, 0]);
+    check(
+        &format!("compare {file} --set store.db.kind=versioned-row --locks postgres-row {NO_STANDBY}"),
+        [0, 0],
+    );
 }
 
 #[test]
@@ -88,4 +95,17 @@ fn a_search_that_spends_its_budget_passes_only_if_it_has_covered_each_fault() {
         assert_eq!((&answer["end"], &answer["coverage"]["complete"]), (&"runs".into(), &is_complete.into()));
         assert_eq!(ran.code, Some(code), "{budget}");
     }
+}
+
+#[test]
+fn no_command_passes_with_a_fault_whose_effect_the_model_leaves_out() {
+    let file = "crates/cli/tests/files/unstated-standby.toml";
+    for (fact, code) in [("--set deployment=[]", 3), (NO_STANDBY, 0)] {
+        check(&format!("run {file} {fact}"), [code; 2]);
+        check(&format!("search {file} {fact} --faults 1 --kinds failover"), [code; 2]);
+        let line = format!("odds {file} {fact} --vary fault.f.at=1s..2s");
+        assert_eq!(fencepost(&line.split(' ').collect::<Vec<_>>()).code, Some(code), "{line}");
+    }
+    assert_eq!(fencepost(&["check", file]).code, Some(3));
+    check(&format!("run {file} --set fault.f.enabled=false"), [0, 0]);
 }

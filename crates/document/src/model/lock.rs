@@ -1,5 +1,6 @@
 //! The lock service. Each kind is a module of `locks`, with its settings.
 
+pub use locks::copies::{ASSUMED_LAG, DOWN_AFTER};
 pub use locks::{
     Anchor, Backoff, ClientDefaults, ClockKind, Connection, Expiry, Feature, GiveUp, Hold, KINDS, Kind, Lock,
     LossAction, LostClaim, Reads, Shape, Tokens, WaitSupport,

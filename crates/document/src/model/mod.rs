@@ -8,6 +8,7 @@
 
 mod assumption;
 mod client;
+mod deployment;
 mod event;
 mod expect;
 mod fault;
@@ -31,6 +32,7 @@ use schemars::JsonSchema;
 
 pub use self::assumption::*;
 pub use self::client::*;
+pub use self::deployment::*;
 pub use self::event::*;
 pub use self::expect::*;
 pub use self::fault::*;
@@ -101,6 +103,9 @@ pub struct Scenario {
     pub host: Vec<Host>,
     /// The lock service.
     pub lock: Lock,
+    /// Facts about the real system, such as ["no-standby"]. They settle results that are otherwise unknown.
+    #[serde(default)]
+    pub deployment: Vec<Deployment>,
     /// Stores that the locks protect. At most 16.
     #[serde(default)]
     pub store: Vec<Store>,

@@ -1,13 +1,11 @@
 //! How well the model of a product is known, and what it leaves out.
 
-use format::{LockKey, WorkerKey};
+use format::WorkerKey;
 use serde_json::{Value, json};
 
-use super::{FixedBehavior, Product, includes};
-use crate::model::{
-    Client, Crash, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, StoreCheck, requires_tokens,
-};
-use format::base::text::capitalised;
+use super::{FaultOn, Omission, Part, Product, includes};
+use crate::model::{Client, Deployment, FaultKind, Scenario};
+use format::base::text::{capitalised, join_words};
 
 /// Real runs with which the tests compare the model.
 #[derive(Debug)]
@@ -19,29 +17,8 @@ pub(super) struct Measured {
     pub(super) on: &'static [&'static str],
 }
 
-/// Behavior of the real product that the model lacks.
-#[derive(Debug)]
-pub(super) struct Omission {
-    /// Noun phrase; a clause for a remedy.
-    pub(super) text: &'static str,
-    /// Faults with which it can change a result; empty if it always can.
-    pub(super) faults: &'static [FaultKind],
-    /// Kinds of lock service that it concerns; empty for all.
-    pub(super) on: &'static [&'static str],
-    /// Conditions of [`Client::is_on`] that must be on and off for it to matter, or empty.
-    pub(super) with: &'static str,
-    pub(super) without: &'static str,
-    /// True if it could turn a safe result into damage. The text is then a clause with "that".
-    pub(super) can_do_damage: bool,
-}
-
 impl Measured {
     pub(super) const EMPTY: Self = Self { version: "", recording: "", on: &[] };
-}
-
-impl Omission {
-    pub(super) const EMPTY: Self =
-        Self { text: "", faults: &[], on: &[], with: "", without: "", can_do_damage: false };
 }
 
 /// Way in which the behavior of a product is known.
@@ -78,6 +55,12 @@ pub struct Evidence {
     pub not_modelled: Vec<&'static str>,
     /// The entries of `not_modelled` that could turn a safe result into damage.
     pub could_do_damage: Vec<&'static str>,
+    /// The entries of `could_do_damage` that the faults bring about in the chosen mode, so that a result without damage is unknown.
+    pub leaves_open: Vec<&'static str>,
+    /// Facts with which the document could rule out entries of `leaves_open`.
+    could_settle: Vec<Deployment>,
+    /// Lines of the document that rule out damage which the faults could otherwise do.
+    pub rests_on: Vec<&'static str>,
     /// Clauses about remedies that the product has for such faults, and that the model lacks.
     pub other_remedies: Vec<&'static str>,
 }
@@ -92,9 +75,22 @@ impl Evidence {
     /// Returns the evidence for a search that also tries faults of these kinds. They add only the omissions that could do
     /// damage.
     pub fn with_faults(scenario: &Scenario, tried: &[FaultKind]) -> Self {
-        let has = |kind| scenario.fault.iter().any(|fault| fault.enabled() && fault.kind() == kind);
+        Self::of_faults(scenario, &Faults::of(scenario, tried))
+    }
+
+    /// Returns the same for a table. That simulates a [standby](Scenario::leaves_standby_open), and so does not leave it out.
+    pub fn of_table(scenario: &Scenario, tried: &[FaultKind]) -> Self {
+        Self::of_faults(scenario, &Faults { adds_standby: true, ..Faults::of(scenario, tried) })
+    }
+
+    /// Returns the evidence for a cell of a table, whose faults replace those of the scenario.
+    pub fn of_cell(scenario: &Scenario, tried: &[FaultOn]) -> Self {
+        Self::of_faults(scenario, &Faults { own: Vec::new(), tried: tried.to_vec(), adds_standby: true })
+    }
+
+    fn of_faults(scenario: &Scenario, faults: &Faults) -> Self {
         let holders = scenario.worker.iter().filter(|worker| !worker.locks().is_empty());
-        let all = holders.map(|worker| Client::of(scenario, worker).evidence_for(&has, tried));
+        let all = holders.map(|worker| Client::of(scenario, worker).evidence_for(faults));
         let weakest = all.reduce(|one, next| {
             let (mut weaker, other) = if next.level == EvidenceLevel::Read && one.level != next.level {
                 (next, one)
@@ -103,6 +99,9 @@ impl Evidence {
             };
             add_new(&mut weaker.not_modelled, other.not_modelled);
             add_new(&mut weaker.could_do_damage, other.could_do_damage);
+            add_new(&mut weaker.leaves_open, other.leaves_open);
+            add_new(&mut weaker.could_settle, other.could_settle);
+            add_new(&mut weaker.rests_on, other.rests_on);
             add_new(&mut weaker.other_remedies, other.other_remedies);
             weaker
         });
@@ -129,10 +128,37 @@ impl Evidence {
         }
     }
 
-    /// Returns the sentence that goes with a safe result, if the model lacks something that could do damage.
+    /// Returns true if the model cannot tell whether the faults do damage where it shows none.
+    pub const fn is_open(&self) -> bool {
+        !self.leaves_open.is_empty()
+    }
+
+    /// Returns the sentences that go with a result without damage: what the model lacks that could do some, and the lines of
+    /// the document that the result rests on.
     pub fn condition(&self) -> Option<String> {
-        let clauses = self.could_do_damage.join(", and ");
-        (!clauses.is_empty()).then(|| format!("The model leaves out {clauses}."))
+        let rests_on =
+            (!self.rests_on.is_empty()).then(|| format!("This rests on {}.", quoted(&self.rests_on)));
+        self.leaves_out(&self.could_do_damage)
+            .into_iter()
+            .chain(rests_on)
+            .reduce(|one, next| format!("{one} {next}"))
+    }
+
+    /// Returns the sentences that say why a result without damage [is unknown](Self::is_open).
+    pub fn why_open(&self) -> Option<String> {
+        self.leaves_out(&self.leaves_open)
+    }
+
+    fn leaves_out(&self, clauses: &[&str]) -> Option<String> {
+        if clauses.is_empty() {
+            return None;
+        }
+        let mut text = format!("The model leaves out {}.", clauses.join(", and "));
+        if !self.could_settle.is_empty() {
+            let lines: Vec<&str> = self.could_settle.iter().map(|fact| fact.line()).collect();
+            text += &format!(" If your system rules that out, write {}.", quoted(&lines));
+        }
+        Some(text)
     }
 
     /// Returns the field `evidence` of reports.
@@ -144,14 +170,51 @@ impl Evidence {
             "product": self.product,
             "recording": self.recording,
             "could_do_damage": self.could_do_damage,
+            "leaves_open": self.leaves_open,
+            "rests_on": self.rests_on,
         })
     }
 }
 
+/// The faults that a result is about.
+struct Faults {
+    own: Vec<FaultOn>,
+    /// Further faults of a search. They add only the omissions that could do damage.
+    tried: Vec<FaultOn>,
+    /// True if the runs have a standby wherever the document leaves that open.
+    adds_standby: bool,
+}
+
+impl Faults {
+    fn of(scenario: &Scenario, tried: &[FaultKind]) -> Self {
+        let tried = tried.iter().map(|kind| FaultOn(*kind, None)).collect();
+        Self { own: FaultOn::all_of(scenario), tried, adds_standby: false }
+    }
+
+    fn bring_about(&self, omission: &Omission) -> bool {
+        omission.follows(&self.own) || (omission.can_do_damage && omission.follows(&self.tried))
+    }
+}
+
+/// The loss of a grant that a replica lacks.
+const LOST_IN_FAILOVER: Omission = Omission {
+    faults: &[
+        FaultKind::Failover,
+        FaultKind::Crash,
+        FaultKind::PowerOff,
+        FaultKind::Promote,
+        FaultKind::Partition,
+    ],
+    hits: Some(Part::Lock),
+    can_do_damage: true,
+    ..Omission::EMPTY
+};
+
 impl Client<'_> {
     /// Returns the evidence for results about any fault.
     pub fn evidence(&self) -> Evidence {
-        self.evidence_for(&|_| true, &[])
+        let own = FaultKind::ALL.map(|kind| FaultOn(kind, None)).to_vec();
+        self.evidence_for(&Faults { own, tried: Vec::new(), adds_standby: false })
     }
 
     fn lacks_default(&self, key: WorkerKey) -> bool {
@@ -176,109 +239,63 @@ impl Client<'_> {
             && self.duration("worker.wait").is_some()
     }
 
-    /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
-    /// service, a "paused-server" of it, a "transaction-lock" and "writes-in-transaction" under it,
-    /// "unconfirmed-reads" of a leader, "replicas-without-lag", a fence with a "deleted-token", a "stream", "regions",
-    /// "copies" on further servers, an "assumed-lag" of these,
-    /// a "margin-within-tick" of ZooKeeper,
-    /// "work-after-renewals", or "long-work" that also outlasts the last lease.
-    pub fn is_on(&self, key: &str) -> bool {
-        let Scenario { fault, store, .. } = self.scenario;
-        match key {
-            "lock.health_check" => self.lock.is_on(LockKey::HEALTH_CHECK),
-            "lock.pooler" => self.lock.is_on(LockKey::POOLER),
-            "transaction-lock" => {
-                self.lock.connection().is_some_and(|connection| connection.ends_with_transaction)
-            }
-            "writes-in-transaction" => {
-                self.is_on("transaction-lock")
-                    && store.iter().any(|store| store.is_in_database_of(&self.lock))
-            }
-            "replicas-without-lag" => self.lock.has_replicas_without_lag(),
-            "assumed-lag" => self.lock.assumed_lag().is_some(),
-            "copies" => self.lock.nodes().len() > 1,
-            "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
-            "worker.every" => self.worker.every.is_some(),
-            "worker.sidecar" => self.worker.sidecar.is_some(),
-            "worker.renew.automatic" => self.renews,
-            "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
-            "unconfirmed-reads" => self.lock.confirmation().is_some_and(|reads| reads != Reads::ReadIndex),
-            "fence" => store.iter().any(requires_tokens),
-            "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
-            "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
-            "paused-server" => fault.iter().any(|fault| {
-                fault.enabled() && fault.kind() == FaultKind::Pause && can_cut_off(self.scenario, fault)
-            }),
-            "long-work" => self.outlasted_renewals().is_some(),
-            "work-after-renewals" => {
-                self.renews && self.renew.max_duration.is_some_and(|most| self.work_under_lock() > most.0)
-            }
-            "margin-within-tick" => self
-                .lock
-                .timer(LockKey::TICK)
-                .is_some_and(|tick| self.stops_after().is_none_or(|stops| stops + tick > self.expires_after)),
-            "regions" => self.lock.has_regions(),
-            "stream" => store.iter().any(|store| store.properties().check == StoreCheck::Offset),
-            _ => false,
-        }
-    }
-
     /// Returns the product of the worker's library, or of the lock service if the worker names no library.
     pub(super) fn product(&self) -> &'static Product {
         self.preset().map_or(Product::of_lock(&self.lock), super::Preset::product)
     }
 
-    fn evidence_for(&self, has_fault: &dyn Fn(FaultKind) -> bool, tried: &[FaultKind]) -> Evidence {
+    fn evidence_for(&self, faults: &Faults) -> Evidence {
         let product = self.product();
         let measured = product.measured.as_ref().filter(|measured| includes(measured.on, &self.lock));
         let matters = |omission: &&Omission| {
-            let occurs =
-                |kind: &FaultKind| has_fault(*kind) || (omission.can_do_damage && tried.contains(kind));
-            includes(omission.on, &self.lock)
-                && (omission.with.is_empty() || self.is_on(omission.with))
-                && !self.is_on(omission.without)
-                && (omission.faults.is_empty() || omission.faults.iter().any(occurs))
+            (omission.faults.is_empty() || faults.bring_about(omission)) && omission.concerns(self)
         };
-        let (mut not_modelled, mut could_do_damage) = (Vec::new(), Vec::new());
-        if self.preset().is_none() && !product.title.is_empty() {
-            not_modelled.push("a particular client library (set `client`)");
-        }
-        for omission in self.products().flat_map(|product| product.not_modelled).filter(matters) {
-            not_modelled.push(omission.text);
-            if omission.can_do_damage {
-                could_do_damage.push(omission.text);
-            }
-        }
         let remedies = self.products().flat_map(|product| product.other_remedy).filter(matters);
-        Evidence {
+        let mut evidence = Evidence {
             product: product.title,
             level: if measured.is_some() { EvidenceLevel::Measured } else { EvidenceLevel::Read },
             version: measured.map_or(product.version, |measured| measured.version),
             recording: measured.map(|measured| measured.recording),
-            not_modelled,
-            could_do_damage,
             other_remedies: remedies.map(|remedy| remedy.text).collect(),
+            ..Evidence::default()
+        };
+        if self.preset().is_none() && !product.title.is_empty() {
+            evidence.not_modelled.push("a particular client library (set `client`)");
+        }
+        if self.lock.has_replicas_without_lag() && faults.bring_about(&LOST_IN_FAILOVER) {
+            evidence.rests_on.push(r#"lock.lag = "0s""#);
+        }
+        let has_standby = faults.adds_standby && self.scenario.leaves_standby_open();
+        for omission in self.products().flat_map(|product| product.not_modelled).filter(matters) {
+            match omission.settled_by {
+                Some(fact) if self.scenario.deployment.contains(&fact) => evidence.rests_on.push(fact.line()),
+                Some(Deployment::NoStandby) if has_standby => {}
+                Some(_) | None => evidence.add(omission),
+            }
+        }
+        evidence
+    }
+}
+
+impl Evidence {
+    fn add(&mut self, omission: &Omission) {
+        self.not_modelled.push(omission.text);
+        if !omission.can_do_damage {
+            return;
+        }
+        self.could_do_damage.push(omission.text);
+        if !omission.faults.is_empty() && !omission.in_other_mode {
+            self.leaves_open.push(omission.text);
+            self.could_settle.extend(omission.settled_by);
         }
     }
 }
 
-fn add_new(known: &mut Vec<&'static str>, mut texts: Vec<&'static str>) {
-    texts.retain(|text| !known.contains(text));
-    known.append(&mut texts);
+fn add_new<T: PartialEq>(known: &mut Vec<T>, mut items: Vec<T>) {
+    items.retain(|item| !known.contains(item));
+    known.append(&mut items);
 }
 
-/// Returns true if a fault can keep a running worker from the lock service.
-fn can_cut_off(scenario: &Scenario, fault: &Fault) -> bool {
-    if let Fault::Crash(Crash { on, .. })
-    | Fault::Pause(Pause { on, .. })
-    | Fault::PowerOff(PowerOff { on, .. }) = fault
-    {
-        let is_of_worker =
-            scenario.worker.iter().any(|worker| worker.name == *on || worker.sidecar.as_ref() == Some(on));
-        return !is_of_worker && scenario.store.iter().all(|store| store.name != *on);
-    }
-    matches!(
-        fault.kind(),
-        FaultKind::Partition | FaultKind::PacketLoss | FaultKind::Delay | FaultKind::Failover
-    )
+fn quoted(lines: &[&str]) -> String {
+    join_words(&lines.iter().map(|line| format!("`{line}`")).collect::<Vec<_>>(), "and")
 }

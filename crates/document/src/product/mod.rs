@@ -24,6 +24,7 @@
 pub(crate) mod defaults;
 mod evidence;
 pub(crate) mod inherit;
+mod omission;
 mod preset;
 mod settings;
 mod syntax;
@@ -32,15 +33,17 @@ pub use actors::SecondAcquire;
 use kernel::Span;
 
 use self::defaults::{Defaults, OfLease, Target};
+use self::evidence::Measured;
 pub use self::evidence::{Evidence, EvidenceLevel};
-use self::evidence::{Measured, Omission};
+use self::omission::Omission;
+pub use self::omission::{FaultOn, Part};
 pub use self::preset::Preset;
 use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::SettingText;
 pub use self::syntax::Snippet;
-use crate::model::{Client, FaultKind, Feature, Lock, Tokens, Wait};
+use crate::model::{Client, Deployment, FaultKind, Feature, Lock, Tokens, Wait};
 use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]

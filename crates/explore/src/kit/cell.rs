@@ -1,6 +1,7 @@
 //! The result of one system under one kind of fault, and the run that shows it.
 
 use document::model::Scenario;
+use document::product::Evidence;
 use document::{Document, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
@@ -60,6 +61,8 @@ pub struct FixCell {
     pub(crate) reach: Option<Reach>,
     /// `None` for a cell that is a single run.
     pub(crate) covered: Option<Covered>,
+    /// The reason for which the cell is unknown although its runs have found nothing.
+    pub(crate) left_out: Option<String>,
 }
 
 impl FixCell {
@@ -152,6 +155,7 @@ impl FixCell {
             claims: Vec::new(),
             reach: None,
             covered: None,
+            left_out: None,
         }
     }
 
@@ -227,6 +231,28 @@ impl FixCell {
             self.result = Mark::Unknown;
         }
         Self { data, ..self }
+    }
+
+    /// Returns the cell for the runs of both: the worse one, and beside it the other's result for the work.
+    pub(crate) fn join(self, other: Self) -> Self {
+        let is_worse = (other.mark(), other.is_at_risk()) > (self.mark(), self.is_at_risk());
+        let (mut worse, mut milder) = if is_worse { (other, self) } else { (self, other) };
+        worse.covered = Covered::together(worse.covered.iter().chain(&milder.covered));
+        worse.claims.append(&mut milder.claims);
+        if worse.work.is_none() && worse.mark().can_hide_work() {
+            worse.work = if milder.mark().stops_work() { Some(Box::new(milder)) } else { milder.work };
+        }
+        worse
+    }
+
+    /// Turns a tick into "unknown" if the model leaves the effect of the cell's faults open.
+    pub(crate) fn with_evidence(self, evidence: &Evidence) -> Self {
+        match evidence.why_open() {
+            Some(why) if self.mark() == Mark::NoneFound => {
+                Self { result: Mark::Unknown, left_out: Some(why), ..self }
+            }
+            Some(_) | None => self,
+        }
     }
 
     /// Ends a run with the holder's work, if a longer one would look stuck although the cell is not about that.

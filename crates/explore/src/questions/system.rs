@@ -3,8 +3,9 @@
 
 use std::sync::{Arc, OnceLock};
 
-use document::model::{At, Fault, Scenario};
-use document::{Document, FaultKey, Path, ValueChange};
+use document::model::{At, Fault, FaultKind, Scenario};
+use document::product::{Evidence, FaultOn};
+use document::{Document, FaultKey, LockKey, Path, ValueChange};
 use scenario::Data;
 
 use crate::kit::cell::FixCell;
@@ -36,6 +37,18 @@ pub enum FixColumn {
     OtherStarts,
 }
 
+impl FixColumn {
+    /// Returns the evidence for a cell of this column. The first two columns need the scenario of the run to repair.
+    pub(crate) fn evidence(self, scenario: &Scenario) -> Evidence {
+        match self {
+            Self::Fault(fault) => fault.evidence(scenario),
+            Self::OwnRetry => Evidence::default(),
+            Self::Drift => Evidence::of_cell(scenario, &[FaultOn(FaultKind::ClockDrift, None)]),
+            Self::ThisRun | Self::OwnFault | Self::OtherStarts => Evidence::of(scenario),
+        }
+    }
+}
+
 /// Returns the columns that every row has.
 pub(crate) fn common_columns(scenario: &Scenario) -> Vec<FixColumn> {
     let mut all: Vec<FixColumn> = LockFault::COLUMNS.iter().copied().map(FixColumn::Fault).collect();
@@ -53,6 +66,11 @@ pub(crate) fn columns(scenario: &Scenario) -> Vec<FixColumn> {
         all.push(FixColumn::OtherStarts);
     }
     all
+}
+
+/// Returns the change with which the run of a cell has got a standby.
+pub(crate) fn standby_among(changes: &[ValueChange]) -> Option<&ValueChange> {
+    changes.iter().find(|change| change.target().is(LockKey::NODES))
 }
 
 pub(crate) fn is_movable(fault: &Fault) -> bool {

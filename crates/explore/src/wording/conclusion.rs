@@ -2,9 +2,10 @@
 
 use document::Document;
 use document::model::FaultKind;
+use document::product::Evidence;
 use scenario::{Data, Headline, Outlook, Run, SearchResult};
 
-use super::faults::limits;
+use super::faults::not_tried;
 use crate::questions::longer_run::LongerRun;
 use crate::questions::safety::Safety;
 
@@ -40,8 +41,15 @@ pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
 fn search_result(run: &Run, safety: &Safety, text: String) -> SearchResult {
     match safety {
         Safety::Protected(_) => {
-            let limits = limits(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]);
-            SearchResult::Protected(joined(&limits.unwrap_or_default(), &text))
+            let evidence = Evidence::with_faults(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]);
+            if evidence.is_open() {
+                return SearchResult::Unknown;
+            }
+            // A report has the condition of the run's own faults already.
+            let own = Evidence::of(&run.scenario).condition();
+            let further = evidence.condition().filter(|condition| Some(condition) != own.as_ref());
+            let limits = joined(&not_tried(&run.scenario).unwrap_or_default(), &further.unwrap_or_default());
+            SearchResult::Protected(joined(&limits, &text))
         }
         Safety::Exposed { .. } => SearchResult::Exposed(text),
         Safety::Damaged => SearchResult::Damaged(text),

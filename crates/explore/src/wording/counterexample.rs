@@ -3,6 +3,7 @@
 use std::fmt;
 
 use document::model::{FaultKind, Scenario};
+use document::product::Evidence;
 use document::text::{count, exact_time, join_words, rounded_length};
 use kernel::SimTime;
 use scenario::{Availability, simulate, topology};
@@ -17,7 +18,11 @@ use crate::questions::counterexample::{
 impl SearchAnswer {
     /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.
     pub fn sentence(&self) -> String {
-        match self.scenario.as_ref().and_then(|scenario| limits(scenario, &self.result.scope.kinds)) {
+        match self
+            .scenario
+            .as_ref()
+            .and_then(|scenario| limits(scenario, &Evidence::with_faults(scenario, &self.result.scope.kinds)))
+        {
             Some(limits) if !self.has_flaw => format!("{} {limits}", self.finding()),
             _ => self.finding(),
         }
@@ -48,10 +53,12 @@ impl SearchAnswer {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
                 .to_owned()
         } else if self.is_unknown() && result.judged > 0 {
-            format!(
-                "Unknown: no safety violation in {}, but the search ended before it had covered each fault.",
-                runs(result.runs)
-            )
+            let reason = if self.has_covered_each_fault() {
+                "a real system may have one"
+            } else {
+                "the search ended before it had covered each fault"
+            };
+            format!("Unknown: no safety violation in {}, but {reason}.", runs(result.runs))
         } else {
             result.sentence()
         }

@@ -1,13 +1,15 @@
 //! The faults of the catalogue in words.
 
 use document::fault_text::FaultDetails;
-use document::model::{Fault, FaultKind, Scenario};
+use document::model::{ASSUMED_LAG, DOWN_AFTER, Deployment, Fault, Scenario};
 use document::product::Evidence;
+
 use document::text::{join_words, possessive, rounded_length};
 
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::own_retry::OwnRetry;
+use crate::questions::locks::LockFault;
 
 const VERSIONED: &str =
     "This assumes a retry after `store_timeout`. No lock or fence prevents it; a version check does.";
@@ -84,12 +86,27 @@ pub(super) fn size(fault: &NewFault) -> String {
     fault.size().map_or_else(String::new, |size| format!(" {word} {}", rounded_length(size)))
 }
 
-/// Returns the limits of a safe result of a search with these kinds of fault: what it has not tried, and what the model
+/// Returns the limits of a safe result of a search: what it has not tried, and what the model
 /// leaves out.
-pub(super) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String> {
-    let sentences = [not_tried(scenario), Evidence::with_faults(scenario, tried).condition()];
+pub(super) fn limits(scenario: &Scenario, evidence: &Evidence) -> Option<String> {
+    let sentences = [not_tried(scenario), evidence.condition()];
     let sentences: Vec<String> = sentences.into_iter().flatten().collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// Returns a sentence about the copies that a table has although the document does not state them, or about their lag.
+pub(super) fn assumed_copies(scenario: &Scenario) -> Option<String> {
+    if scenario.leaves_standby_open() {
+        let (column, fact) = (LockFault::ServerFailure.title(), Deployment::NoStandby.line());
+        let (lag, delay) = (rounded_length(ASSUMED_LAG), rounded_length(DOWN_AFTER));
+        return Some(format!(
+            "\"{column}\" includes a failover after {delay} to a standby that lags by {lag}. If you have none, write `{fact}`."
+        ));
+    }
+    Some(format!(
+        "This assumes a replication lag of {} (`lock.lag`).",
+        rounded_length(scenario.lock.assumed_lag()?)
+    ))
 }
 
 /// Returns sentences about the damage that no fault of a search can show in this scenario.

@@ -6,7 +6,7 @@ use document::product::Evidence;
 use document::text::{capitalised, join_words, length, rounded_length};
 use serde_json::{Map, Value, json};
 
-use super::faults::{not_tried, retry_effect};
+use super::faults::{assumed_copies, not_tried, retry_effect};
 use super::locks::link;
 use super::marks::{CellText, OWN_RETRY, unknown};
 use super::report::set;
@@ -159,8 +159,14 @@ impl FixTable {
     /// belong above the table.
     pub fn conditions(&self, fixes: &Fixes) -> Vec<String> {
         let Some(scenario) = self.scenarios.first() else { return Vec::new() };
-        let left_out = Evidence::with_faults(scenario, &KINDS).condition();
-        fixes.assumed().into_iter().chain(left_out).chain(not_tried(scenario)).collect()
+        let left_out = Evidence::of_table(scenario, &KINDS).condition();
+        fixes
+            .assumed()
+            .into_iter()
+            .chain(left_out)
+            .chain(assumed_copies(scenario))
+            .chain(not_tried(scenario))
+            .collect()
     }
 
     /// Returns the [remarks](FixTable::remarks) and the [conditions](FixTable::conditions).
@@ -195,7 +201,7 @@ impl FixTable {
         }
         notes.extend(fixes.limits_of_list());
         let mut omissions =
-            self.scenarios.iter().map(|scenario| Evidence::with_faults(scenario, &KINDS).could_do_damage);
+            self.scenarios.iter().map(|scenario| Evidence::of_table(scenario, &KINDS).could_do_damage);
         let (as_it_is, mut of_remedies) = (omissions.next().unwrap_or_default(), Evidence::default());
         for clause in omissions.flatten() {
             if !as_it_is.contains(&clause) && !of_remedies.could_do_damage.contains(&clause) {
@@ -292,7 +298,7 @@ impl FixCell {
         let (mark, damage, when) = (self.mark(), fixes.noun(Failure::Damage), self.when());
         let mut text = match mark {
             Mark::Unknown if self.changes.is_none() => return "Unknown: no run was made.".to_owned(),
-            Mark::Unknown => return unknown(self.covered.as_ref()),
+            Mark::Unknown => return unknown(self.covered.as_ref(), self.left_out.as_deref()),
             Mark::NoneFound => format!("{}: no {} {when}", mark.text(), fixes.noun(self.failure)),
             Mark::NotDone if self.is_never_done => format!("{}, even without a fault", mark.text()),
             Mark::Damage if self.replaces_own_value() => {

@@ -123,7 +123,10 @@ impl Mark {
 }
 
 /// Returns the sentence of a cell that is unknown although it has runs.
-pub(super) fn unknown(covered: Option<&Covered>) -> String {
+pub(super) fn unknown(covered: Option<&Covered>, left_out: Option<&str>) -> String {
+    if let Some(left_out) = left_out {
+        return format!("Unknown: no run has damage, but a real system may. {left_out}");
+    }
     let reason = match covered {
         Some(covered) if covered.lacks_end_of_job => {
             "the job is too long for a run, so no fault hit its last part"

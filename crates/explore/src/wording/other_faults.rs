@@ -1,15 +1,18 @@
 //! The result of the search for other faults, in words.
 
 use document::model::{At, Fault, FaultKind};
+use document::product::Evidence;
 use document::text::{exact_time, join_words, length, rounded_length};
 use kernel::Span;
 
-use super::faults::{limits, noun, retry_advice};
+use super::faults::{assumed_copies, limits, noun, retry_advice};
 use super::marks::OWN_RETRY;
 use crate::kit::catalogue::KINDS;
 use crate::kit::mark::Mark;
+use crate::questions::locks::LockFault;
 use crate::questions::other_faults::{BreakingRun, Difference, OtherFaultSearch, Summary};
 use crate::questions::safety::Safety;
+use crate::questions::system::FixColumn;
 
 const RETRY: &str = "A retry does damage";
 const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, lost or duplicated messages, faults of \
@@ -42,7 +45,9 @@ impl OtherFaultSearch {
             let repeat = self
                 .retry()
                 .map(|run| format!("The holder repeats its own write. {}", retry_advice(run.duplicates > 0)));
-            return [found.sentence()].into_iter().chain(repeat).collect();
+            let is_failover = matches!(self.cell(), Some((FixColumn::Fault(LockFault::ServerFailure), _)));
+            let copies = if is_failover { assumed_copies(&self.scenario) } else { None };
+            return [found.sentence()].into_iter().chain(repeat).chain(copies).collect();
         }
         let mut details = match self.safety() {
             Safety::Protected(longest) => vec![format!(
@@ -62,7 +67,10 @@ impl OtherFaultSearch {
                 details.push(OWN_RETRY.to_owned());
             }
             details.extend([covered.text(), NOT_TRIED.to_owned()]);
-            details.extend(limits(&self.scenario, &[KINDS.as_slice(), &[FaultKind::ClockDrift]].concat()));
+            let evidence =
+                Evidence::of_table(&self.scenario, &[KINDS.as_slice(), &[FaultKind::ClockDrift]].concat());
+            details.extend(limits(&self.scenario, &evidence));
+            details.extend(assumed_copies(&self.scenario));
         }
         details
     }

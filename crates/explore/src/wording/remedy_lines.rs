@@ -54,7 +54,7 @@ impl Fixes {
     /// of a safe result.
     pub fn caveats(&self) -> Vec<String> {
         let mut sentences = [self.assumed(), self.limits_of_list()].concat();
-        if self.needs_no_fix() || !self.fixes.is_empty() {
+        if self.needs_no_fix() || self.is_left_open || !self.fixes.is_empty() {
             sentences.extend(self.evidence.condition());
         }
         sentences

@@ -74,6 +74,9 @@ pub enum Request {
         nonce: u64,
         /// Length of the lease.
         ttl: Span,
+        /// Reading of the client's wall clock when it sent the request.
+        #[text(skip)]
+        at: Wall,
     },
     /// Deletes the lock.
     Delete {
@@ -110,14 +113,19 @@ impl Request {
     }
 
     /// Returns the sender's clock reading, if the request has one.
+    pub(crate) fn at(&self) -> Option<Wall> {
+        self.clone().at_mut().copied()
+    }
+
     fn at_mut(&mut self) -> Option<&mut Wall> {
         match self {
-            Self::Claim { at, .. } | Self::Renew { at, .. } | Self::Query { at, .. } => Some(at),
-            Self::Release { .. }
-            | Self::Prefetch { .. }
-            | Self::Acknowledge { .. }
-            | Self::Delete { .. }
-            | Self::Compare { .. } => None,
+            Self::Claim { at, .. }
+            | Self::Renew { at, .. }
+            | Self::Query { at, .. }
+            | Self::Prefetch { at, .. } => Some(at),
+            Self::Release { .. } | Self::Acknowledge { .. } | Self::Delete { .. } | Self::Compare { .. } => {
+                None
+            }
         }
     }
 

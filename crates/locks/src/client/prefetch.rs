@@ -34,6 +34,7 @@ impl Client {
             lock: cx.lock.clone(),
             nonce: cx.unique_value(),
             ttl: cx.policy.ttl,
+            at: cx.now.wall,
         });
         out.send(self.config.servers[self.server], Request::Claim(Rc::new(request)).msg(self.next_id));
         self.next_id += 1;

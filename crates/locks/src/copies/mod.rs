@@ -33,7 +33,10 @@ use crate::kinds::{AnyService, Describe, StateView};
 use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 
 /// Lag of a replica whose document states none. No product has a default for it.
-pub(crate) const ASSUMED_LAG: Span = Span::from_millis(100);
+pub const ASSUMED_LAG: Span = Span::from_millis(100);
+
+/// Time without an answer after which Patroni and Sentinel replace a primary by default.
+pub const DOWN_AFTER: Span = Span::from_secs(30);
 
 /// Configuration of one server.
 #[derive(Clone, Debug)]

@@ -1,17 +1,21 @@
 //! A queue as a kind of lock: the lock is the lease of a message.
 
-use kernel::Mono;
+use kernel::{Machine, Mono, Plan, ProcessId};
 
 use super::MessageQueue;
 use crate::claim::{self, ClaimRule, ReleaseRule};
+use crate::copies::Restart;
 use crate::kinds::prelude::*;
+use crate::postgres_row::Timestamps;
+use crate::redis::{Persistence, RedisToken};
+use crate::standbys::{Standbys, with_standbys};
 
 /// A queue with one message for each lock that the workers name.
 #[derive(Clone, Debug, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Name of the queue, as a list with one name. Default: ["n1"].
+    /// Names of the servers, 1 to 9: the one that keeps the queue, and then its asynchronous replicas. Default: ["n1"].
     #[serde(default = "nodes::<1>")]
     pub nodes: Vec<String>,
     /// Time after which a message is delivered again: SQS's visibility timeout, Service Bus's lock duration,
@@ -40,6 +44,24 @@ pub struct Settings {
     /// afterwards. Default: false.
     #[serde(default)]
     pub prefetch: bool,
+    /// Clock by which the server ends a lease. Default: "monotonic".
+    #[serde(default)]
+    pub clock: Option<ClockKind>,
+    /// Source of the times that are compared. With "client", a lease counts from the wall clock of its consumer, and ends by
+    /// that of the consumer that looks for expired ones. Default: "server".
+    #[serde(default)]
+    pub timestamps: Timestamps,
+    /// Deliveries and acknowledgements that survive a crash of the server. The message itself always does. Default: "always".
+    #[serde(default)]
+    pub persistence: Option<Persistence>,
+    /// Replication lag: time between a change on the primary and its transmission to the replicas. Default: "100ms", an
+    /// assumption: the real one depends on the load and the network.
+    #[serde(default)]
+    pub lag: Option<Dur>,
+    /// Time after a check without an answer until the primary counts as down. A replica is promoted 0.3 to 1.3 s later.
+    /// Default: "30s", as in Sentinel.
+    #[serde(default)]
+    pub down_after: Option<Dur>,
 }
 
 /// Answer to an acknowledgement after the end of its lease.
@@ -58,6 +80,24 @@ pub enum LateAck {
 }
 
 impl Settings {
+    fn standbys(&self) -> Standbys {
+        let count = self.nodes.len().saturating_sub(1);
+        Standbys { count, lag: self.lag, down_after: self.down_after, synchronous: 0 }
+    }
+
+    fn persistence(&self) -> Persistence {
+        self.persistence.unwrap_or(Persistence::Always)
+    }
+
+    fn expiry(&self) -> Expiry {
+        match self.timestamps {
+            Timestamps::Server => Expiry::Server(self.clock.unwrap_or(ClockKind::Monotonic)),
+            Timestamps::Client => {
+                Expiry::Timestamp { margin: Span::ZERO, keeps_latest: false, key: LockKey::TIMESTAMPS }
+            }
+        }
+    }
+
     fn queue(&self) -> Queue {
         Queue {
             check_every: Some(self.check_every.0).filter(|every| *every > Span::ZERO),
@@ -73,7 +113,7 @@ const KIND: Kind = Kind {
     about: "A consumer has a message for a limited time. Without an acknowledgement in that time, the queue delivers it again. No token.",
     shape: Shape::SingleRecord,
     nodes_min: 1,
-    nodes_max: 1,
+    nodes_max: NODES_MAX,
     ttl_min: millis::<1>(),
     ttl_max: None,
     wait_support: WaitSupport::Poll(Dur::secs(1)),
@@ -84,6 +124,8 @@ const KIND: Kind = Kind {
     phrases: Phrases { service: "queue", ..Phrases::LOCK },
 };
 
+const WITH_REPLICAS: Kind = with_standbys(&KIND);
+
 impl LockKind for Settings {
     const KIND: &Kind = &KIND;
     const SAMPLES: &[LockSample] = &[];
@@ -93,34 +135,63 @@ impl LockKind for Settings {
     fn mechanism(&self) -> Mechanism<'_> {
         Mechanism {
             hold: Hold::Message(self.queue()),
-            expiry: Expiry::Server(ClockKind::Monotonic),
-            replication: Replication::None,
+            expiry: self.expiry(),
+            replication: self.standbys().replication(),
             tokens: Tokens::None,
         }
     }
 
     fn timer(&self, key: LockKey) -> Option<Span> {
-        self.queue().check_every.filter(|_| key == LockKey::CHECK_EVERY)
+        if key == LockKey::CHECK_EVERY { self.queue().check_every } else { self.standbys().timer(key) }
+    }
+
+    fn kind(&self) -> &'static Kind {
+        if self.nodes.len() > 1 { &WITH_REPLICAS } else { &KIND }
+    }
+
+    fn assumed_lag(&self) -> Option<Span> {
+        self.standbys().assumed_lag()
     }
 
     fn check(&self, check: &mut Check<'_>) {
+        self.standbys().check(check);
+        if self.clock.is_some() && self.timestamps == Timestamps::Client {
+            check.report(
+                "clock",
+                "with `timestamps = \"client\"`, the server's clock does not matter: remove this key",
+            );
+        }
         if self.max_deliveries == Some(0) {
             check.report("max_deliveries", "0 is out of range: expected at least 1");
         }
         check.up_to("check_passes", self.queue().check_passes.into(), 100);
     }
 
-    fn risks(&self, _: Usage, _: &mut Risks) {}
+    fn risks(&self, _: Usage, all: &mut Risks) {
+        let cause = (Sign::ForgottenInRestart, "the queue does not sync each change to its disk");
+        self.persistence().risks(
+            RedisToken::None,
+            Some(cause),
+            reset!(persistence = Some(Persistence::Always)),
+            all,
+        );
+    }
 
-    fn server(&self, _: Place<'_>) -> ServerConfig {
-        let mut queue = MessageQueue::new(self.late_ack == LateAck::UntilRedelivery, self.max_deliveries);
+    fn server(&self, place: Place<'_>) -> ServerConfig {
+        let mut queue =
+            MessageQueue::new(self.late_ack == LateAck::UntilRedelivery, self.max_deliveries, self.expiry());
         if self.late_ack == LateAck::Always {
             queue = queue.accepting_all();
         }
         if let Queue { check_every: Some(every), check_passes, .. } = self.queue() {
             queue = queue.checking(Mono::default() + self.first_check.0, every, check_passes);
         }
-        single(AnyService::MessageQueue(queue), Durability::BeforeAnswer)
+        let durability = self.persistence().durability();
+        self.standbys().server(place, AnyService::MessageQueue(queue), durability, Restart::Resumes)
+    }
+
+    fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {
+        self.standbys().connect(servers, plan);
     }
 
     fn client(&self) -> ClientKind {

@@ -10,12 +10,12 @@ mod kind;
 
 pub use kind::{LateAck, Settings};
 
-use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
+use kernel::{Map, Mono, Now, ProcessId, Span, StartReason, Wall};
 
 use crate::claim::{ClaimTable, Reply, Request};
 use crate::kinds::{Describe, StateView};
-use crate::service::{AddHolder, Caller, Service, ServiceOutput};
-use crate::{ClockReading, GrantId, Key, Note};
+use crate::service::{AddHolder, Caller, HeldGrant, Service, ServiceOutput};
+use crate::{ClockKind, ClockReading, Expiry, GrantId, Key, Note};
 
 /// Reason for which a queue no longer has a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]
@@ -78,13 +78,14 @@ pub struct MessageQueue {
     accepts_all: bool,
     deliveries_max: Option<u32>,
     check: Option<Check>,
+    expiry: Expiry,
 }
 
 impl MessageQueue {
     /// Creates a queue that has every message that a client asks for.
-    pub fn new(accepts_late: bool, deliveries_max: Option<u32>) -> Self {
+    pub fn new(accepts_late: bool, deliveries_max: Option<u32>, expiry: Expiry) -> Self {
         let (held, messages) = (ClaimTable::default(), Map::new());
-        Self { held, messages, accepts_late, accepts_all: false, deliveries_max, check: None }
+        Self { held, messages, accepts_late, accepts_all: false, deliveries_max, check: None, expiry }
     }
 
     /// Lets the acknowledgement of any delivery remove the message, unless a check has put it back.
@@ -112,13 +113,32 @@ impl MessageQueue {
         self.messages.iter()
     }
 
-    fn expire(&mut self, now: Now, out: &mut ServiceOutput) {
-        let now = ClockReading::Mono(now.mono);
-        self.held.expire(|expiry| !expiry.is_after(now), out);
+    /// Returns the reading of the server's clock, if that decides about leases.
+    fn own_reading(&self, now: Now) -> Option<ClockReading> {
+        match self.expiry {
+            Expiry::Server(ClockKind::Monotonic) => Some(ClockReading::Mono(now.mono)),
+            Expiry::Server(ClockKind::Wall) => Some(ClockReading::Wall(now.wall)),
+            _ => None,
+        }
     }
 
-    fn run_check(&mut self, now: Now, out: &mut ServiceOutput) {
-        let Some(check) = self.check.as_mut().filter(|check| check.next <= now.mono) else { return };
+    /// Ends the leases that are over by the server's clock.
+    fn expire(&mut self, now: Now, out: &mut ServiceOutput) {
+        if let Some(reading) = self.own_reading(now) {
+            self.held.expire(|expiry| !expiry.is_after(reading), out);
+        }
+    }
+
+    /// Runs the check, if it is due. `at` is the wall clock of the consumer, if its request has that.
+    fn run_check(&mut self, at: Option<Wall>, now: Now, out: &mut ServiceOutput) {
+        if self.check.is_some_and(|check| check.next > now.mono) {
+            return;
+        }
+        if self.expiry.is_by_workers() {
+            let Some(at) = at else { return };
+            self.held.expire(|expiry| !expiry.is_after(ClockReading::Wall(at)), out);
+        }
+        let Some(check) = &mut self.check else { return };
         check.next = now.mono + check.every;
         out.must_persist = true;
         for (lock, message) in &mut self.messages {
@@ -150,6 +170,7 @@ impl MessageQueue {
     }
 
     fn answer(&mut self, caller: Caller, request: &Request, now: Now, out: &mut ServiceOutput) -> Reply {
+        let own_reading = self.own_reading(now);
         let is_held = self.held.get(request.lock()).is_some();
         let message = self.messages.entry(request.lock().clone()).or_default();
         let taken = is_held || message.checks.is_some();
@@ -163,7 +184,7 @@ impl MessageQueue {
             }
             message.is_awaited = taken;
         }
-        let expiry = |ttl, _| ClockReading::Mono(now.mono + ttl);
+        let expiry = |ttl, at| own_reading.unwrap_or(ClockReading::Wall(at)).plus(ttl);
         let reply = self.held.answer((caller.client, request), taken, &expiry, &mut || None, out);
         match (request, reply) {
             (&Request::Claim { nonce, .. }, Reply::Granted { .. }) => {
@@ -210,9 +231,9 @@ impl Service for MessageQueue {
     fn on_request(&mut self, caller: Caller, request: &crate::Request, now: Now, out: &mut ServiceOutput) {
         let crate::Request::Claim(request) = request else { return };
         self.expire(now, out);
-        self.run_check(now, out);
-        if let Request::Prefetch { ref lock, nonce, ttl } = **request {
-            let (lock, at) = (lock.clone(), now.wall);
+        self.run_check(request.at(), now, out);
+        if let Request::Prefetch { ref lock, nonce, ttl, at } = **request {
+            let lock = lock.clone();
             let claim = Request::Claim { lock, nonce, owner: None, unconditional: false, ttl, at };
             return self.prefetch(caller, &claim, now, out);
         }
@@ -221,11 +242,15 @@ impl Service for MessageQueue {
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {
-        self.held.first_deadline().map(|first| first.due_at(now))
+        self.own_reading(now).and(self.held.first_deadline()).map(|first| first.due_at(now))
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         self.expire(now, out);
+    }
+
+    fn grants(&self) -> Vec<HeldGrant> {
+        self.held.grants()
     }
 
     fn holders(&self, add: &mut AddHolder<'_>) {

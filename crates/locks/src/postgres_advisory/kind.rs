@@ -5,6 +5,7 @@ use format::base::text::rounded_length;
 use kernel::{Keepalive, Machine, Plan, ProcessId};
 
 use super::{Config, Pool, Postgres, Protocol};
+use crate::copies::Restart;
 use crate::kinds::prelude::*;
 use crate::standbys::{Standbys, with_standbys};
 
@@ -213,7 +214,9 @@ impl LockKind for Settings {
         });
         let service =
             Postgres::new(Config { scope: self.scope, keepalive }, pool).close_idle_after(idle_timeout);
-        self.standbys().server(place, AnyService::PostgresAdvisory(service), Durability::Never)
+        // A server remembers its role, and no advisory lock.
+        let durability = if self.nodes.len() > 1 { Durability::BeforeAnswer } else { Durability::Never };
+        self.standbys().server(place, AnyService::PostgresAdvisory(service), durability, Restart::Asks)
     }
 
     fn client(&self) -> ClientKind {

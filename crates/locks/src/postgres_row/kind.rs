@@ -4,6 +4,7 @@ use kernel::{Machine, Plan, ProcessId};
 
 use super::PostgresRow;
 use crate::claim::RowClaim;
+use crate::copies::Restart;
 use crate::dynamodb_item::DynamodbItem;
 use crate::kinds::prelude::*;
 use crate::standbys::{Standbys, with_standbys};
@@ -70,7 +71,7 @@ impl Settings {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Timestamps {
-    /// The wall clock of the database server.
+    /// The clock of the server.
     #[default]
     Server,
     /// The wall clock of each worker. Leases overlap if the clocks differ.
@@ -145,6 +146,10 @@ impl LockKind for Settings {
         if self.nodes.len() > 1 { &WITH_STANDBYS } else { &KIND }
     }
 
+    fn is_on(&self, key: LockKey) -> bool {
+        key == LockKey::SYNC_EVERY && self.syncs_late()
+    }
+
     fn assumed_lag(&self) -> Option<Span> {
         self.standbys().assumed_lag()
     }
@@ -192,7 +197,7 @@ impl LockKind for Settings {
         } else {
             Durability::BeforeAnswer
         };
-        self.standbys().server(place, service, durability)
+        self.standbys().server(place, service, durability, Restart::Asks)
     }
 
     fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {

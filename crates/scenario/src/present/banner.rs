@@ -1,7 +1,9 @@
 //! The banner of a run: a headline, one sentence of cause, and a colour.
 
+use document::model::Scenario;
+use document::product::Evidence;
 use document::text::rounded_length;
-use judge::assessment::Colour;
+use judge::assessment::{Colour, Rating};
 
 use super::focus::{FaultRole, Focus};
 use super::run::Run;
@@ -16,7 +18,7 @@ pub struct Banner {
     pub cause: String,
     /// Sentences for a place with more room: the run's further trouble, and then what the latest move did.
     pub details: Vec<String>,
-    /// A short sentence about what a result without damage rests on, if a real system can lack that.
+    /// Short sentences about what the result rests on, or about why a real system could still have damage.
     pub condition: Option<String>,
 }
 
@@ -37,7 +39,8 @@ impl Run {
     /// Returns what happened in this run. Except after a drop, only the details depend on the move. Simulates nothing.
     pub fn banner(&self, latest: Move<'_>) -> Banner {
         let colour = match self.basis.rating {
-            Some(rating) => rating.colour(),
+            Some(rating) if self.is_recorded() => rating.colour(),
+            Some(rating) => colour_of(rating, &self.scenario),
             None if self.assessment.is_unsafe => Colour::Red,
             None => Colour::Amber,
         };
@@ -53,17 +56,41 @@ impl Run {
             }
             _ => (summary.clone(), confirmed_cause.clone()),
         };
+        let why_open = self.evidence_without_damage().and_then(|evidence| evidence.why_open());
         Banner {
             colour,
             headline,
             cause,
             details: self.focus.availability.iter().cloned().chain(answer).collect(),
-            condition: self.assumption_about_lag(),
+            condition: self
+                .assumption_about_lag()
+                .into_iter()
+                .chain(why_open)
+                .reduce(|one, next| format!("{one} {next}")),
         }
     }
 
+    /// Returns the evidence for a simulated run that is not unsafe. Damage stays damage, whatever the model leaves out.
+    fn evidence_without_damage(&self) -> Option<Evidence> {
+        (!self.is_recorded() && !self.assessment.is_unsafe).then(|| Evidence::of(&self.scenario))
+    }
+
+    /// Returns true if the run has no damage, but the model leaves out something that could do some with its faults.
+    pub fn is_left_open(&self) -> bool {
+        self.evidence_without_damage().is_some_and(|evidence| evidence.is_open())
+    }
+
+    /// Returns the sentences of a report about what the result rests on, and what the model leaves out.
+    pub(super) fn conditions(&self) -> impl Iterator<Item = String> {
+        let evidence = self.evidence_without_damage().unwrap_or_default();
+        // The evidence names a lag of zero.
+        let lag = self.scenario.lock.assumed_lag().and(self.assumption_about_lag());
+        let prefix = if evidence.is_open() { "A real system may have damage. " } else { "" };
+        lag.into_iter().chain(evidence.condition().map(|condition| format!("{prefix}{condition}")))
+    }
+
     /// Names a lag on which the result rests: one that the document does not state, or none at all.
-    pub(super) fn assumption_about_lag(&self) -> Option<String> {
+    fn assumption_about_lag(&self) -> Option<String> {
         let lock = &self.scenario.lock;
         let has_new_leader =
             self.facts.leader_terms.windows(2).any(|terms| terms[0].process != terms[1].process);
@@ -85,6 +112,14 @@ impl Run {
         let index = self.topology.faults.iter().position(|fault| *fault.id == *id)?;
         let effect = self.focus.faults.get(index)?;
         (effect.role != FaultRole::Untested).then_some(&*effect.text)
+    }
+}
+
+/// Returns the colour of a simulated run. It is amber if the model leaves the effect of its faults open.
+pub(super) fn colour_of(rating: Rating, scenario: &Scenario) -> Colour {
+    match rating.colour() {
+        Colour::Green | Colour::Neutral if Evidence::of(scenario).is_open() => Colour::Amber,
+        colour => colour,
     }
 }
 

@@ -1,6 +1,5 @@
 //! The headline of a run together with the results of other runs.
 
-use document::product::Evidence;
 use explain::outlook::{Outlook, SearchResult};
 use explain::words::events::{Headline, Tone};
 use explain::words::verdict::longer_run;
@@ -17,6 +16,7 @@ impl Run {
 
     /// Returns [`Headline::tone`] and [`Headline::outlook`] for a run that has the tone `own` without these results.
     pub fn tone_and_outlook(&self, outlook: &Outlook, own: Tone) -> (Tone, String) {
+        let own = if own == Tone::Plain && self.is_left_open() { Tone::Fault } else { own };
         let (tone, search) = outlook.weigh(self.assessment, own);
         let of_search = search.and_then(|search| match search {
             // That is the longer run, which has its own sentence.
@@ -24,8 +24,7 @@ impl Run {
             SearchResult::Damaged(text) | SearchResult::Exposed(text) | SearchResult::Protected(text) => {
                 Some(text.clone())
             }
-            SearchResult::Unknown if self.is_recorded() => None,
-            SearchResult::Unknown => Evidence::of(&self.scenario).condition(),
+            SearchResult::Unknown => None,
         });
         let of_longer = outlook.longer.map(|longer| longer_run(self.assessment, &longer));
         (tone, of_longer.into_iter().chain(of_search).collect::<Vec<_>>().join(" "))

@@ -36,7 +36,7 @@ impl Preview {
         let rating = Rating::of(&assessor, assessment, &findings);
         let missed = run.facts.blocks.iter().filter(|block| block.target == FaultTarget::NotFound);
         Some(Self {
-            colour: rating.colour(),
+            colour: super::banner::colour_of(rating, assessor.scenario),
             headline: Summary::with(&assessor, assessment, &findings, rating).headline().to_owned(),
             label: label(&assessor, rating, findings.first()),
             ends_early: assessment.ends_early(),

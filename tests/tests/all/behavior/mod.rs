@@ -14,6 +14,7 @@ mod paused_leader;
 mod pooler;
 mod presets;
 mod products;
+mod queue_servers;
 mod queues;
 mod regions;
 mod renewals;
@@ -23,6 +24,7 @@ mod second_acquire;
 mod sentinels;
 mod shutdowns;
 mod standbys;
+mod unstated_standby;
 mod zookeeper;
 
 use document::Document;

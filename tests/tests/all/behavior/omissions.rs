@@ -1,50 +1,135 @@
-//! A safe answer names what the model leaves out, if that could do damage with the faults that were tried.
+//! An omission of the model that could do damage makes the results for its faults unknown, and no others.
 
-use document::Document;
 use document::model::{Client, FaultKind};
-use document::product::Evidence;
-use document::product::Preset;
-use explore::{Bounds, CounterexampleSearch, LockTable, Safety};
+use document::product::{Evidence, Preset};
+use explore::{
+    Bounds, CounterexampleSearch, FixColumn, FixSearch, LockFault, LockTable, Mark, OtherFaultSearch, Safety,
+};
 use kernel::Span;
-use scenario::{Move, Tone, simulate};
+use scenario::{Colour, Move, Tone, report};
 
-use super::document;
+use super::{document, faults, run};
 
-const SCHEDULER: &str = r#"
-duration = "40s"
-lock = { kind = "kubernetes", ttl = "15s" }
+/// A job that no single fault damages, with a lock whose model lacks the failover to another region.
+const JOB: &str = r#"
+duration = "30s"
+lock = { kind = "postgres-row", ttl = "15s" }
 store = [{ name = "data", kind = "versioned-row" }]
 
 [[worker]]
 name = "A"
-client = "kube-scheduler"
-program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "5s" }, { write = "data" }] }, { release = "job" }]
+client = "azure-blob-lease"
+wait = { poll = "1s" }
+on_rejected_write = "restart"
+program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "2s" }, { write = "data" }] }, { release = "job" }]
 
 [[worker]]
 name = "B"
 extends = "A"
 start = "1s"
 "#;
-const PAUSE: (&str, &str) = ("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "1s", for = "1s" }]"#);
+const FAILOVER: &str = "kind = 'failover', at = '500ms', for = '1s'";
+const SETTLED: (&str, &str) = ("deployment", "['no-regional-failover']");
 
-fn condition() -> String {
-    Evidence::of(&document(SCHEDULER, &[PAUSE]).scenario().unwrap()).condition().unwrap()
+fn evidence(text: &str, changes: &[(&str, &str)], fault: &str) -> Evidence {
+    let fault = faults(&[fault]);
+    Evidence::of(&document(text, &[changes, &[("fault", &fault)]].concat()).scenario().unwrap())
 }
 
-fn outlook(document: &Document) -> String {
-    let mut run = simulate(&document.scenario().unwrap());
-    explore::conclude(document, &mut run);
-    run.headline.outlook
+fn unknown_columns(changes: &[(&str, &str)]) -> [Vec<LockFault>; 2] {
+    let document = document(JOB, changes);
+    let cells =
+        LockTable::new(&document, &[LockTable::OWN], None).unwrap().column_cells().into_iter().flatten();
+    let of_compare = cells.filter(|cell| cell.mark() == Mark::Unknown).map(|cell| cell.fault).collect();
+    let mut search = FixSearch::of(&document).unwrap();
+    while !search.advance(u64::MAX) {}
+    let table = search.whole_table();
+    let of_fix = table.columns.iter().zip(&table.rows[0].cells).filter_map(|(column, cell)| match column {
+        FixColumn::Fault(fault) if cell.as_ref().unwrap().mark() == Mark::Unknown => Some(*fault),
+        _ => None,
+    });
+    let of_fix: Vec<LockFault> = of_fix.collect();
+    assert_eq!(search.result().needs_no_fix(), of_fix.is_empty());
+    [of_compare, of_fix]
 }
 
 #[test]
-fn an_omission_counts_only_with_its_faults_and_settings() {
-    let count = |changes, tried| {
-        Evidence::with_faults(&document(SCHEDULER, changes).scenario().unwrap(), tried).could_do_damage.len()
+fn an_omission_counts_only_with_its_faults_on_its_part() {
+    assert!(evidence(JOB, &[], FAILOVER).is_open());
+    assert!(evidence(JOB, &[], "kind = 'power-off', on = 'n1', at = '1s'").is_open());
+    for other in
+        ["kind = 'power-off', on = 'A', at = '1s'", "kind = 'pause', on = 'n1', at = '1s', for = '1s'"]
+    {
+        assert_eq!(evidence(JOB, &[], other).condition(), None, "{other}");
+    }
+    assert!(!evidence(JOB, &[], &format!("{FAILOVER}, enabled = false")).is_open());
+}
+
+#[test]
+fn both_tables_lose_the_tick_of_that_fault_until_the_document_rules_it_out() {
+    assert_eq!(unknown_columns(&[]), [[LockFault::ServerFailure]; 2]);
+    assert_eq!(unknown_columns(&[SETTLED]), [[]; 2]);
+    assert_eq!(unknown_columns(&[("deployment", "['no-standby']")]), [[LockFault::ServerFailure]; 2]);
+    assert_eq!(evidence(JOB, &[SETTLED], FAILOVER).rests_on, [r#"deployment = ["no-regional-failover"]"#]);
+}
+
+#[test]
+fn damage_stays_damage() {
+    let changes = [
+        ("store.data.kind", "unfenced"),
+        ("worker.A.program", "[{ acquire = 'job' }, { work = '20s' }, { write = 'data' }]"),
+    ];
+    let table = LockTable::new(&document(JOB, &changes), &[LockTable::OWN], None).unwrap();
+    let mut search = table.rows[0].search(LockFault::ServerFailure);
+    while !search.advance(u64::MAX) {}
+    assert_eq!(search.result().unwrap().mark(), Mark::Damage);
+    let run = run(JOB, &[changes[0], changes[1], ("duration", "60s"), ("fault", &faults(&[FAILOVER]))]);
+    let banner = run.banner(Move::Opened);
+    assert_eq!((banner.colour, banner.condition), (Colour::Red, None));
+}
+
+#[test]
+fn an_omission_in_another_mode_is_named_and_changes_no_result() {
+    let latch = JOB.replace("azure-blob-lease", "curator-latch").replace("wait = { poll = \"1s\" }", "");
+    let evidence = evidence(&latch, &[("lock", "{ kind = 'zookeeper' }")], FAILOVER);
+    assert_eq!((evidence.could_do_damage.len(), evidence.is_open()), (1, false));
+}
+
+#[test]
+fn a_run_with_such_a_fault_is_amber_and_each_report_says_why() {
+    let failover = faults(&[FAILOVER]);
+    let [open, settled] =
+        [&[][..], &[SETTLED]].map(|fact| run(JOB, &[fact, &[("fault", &failover)]].concat()));
+    assert_eq!(
+        [&open, &settled].map(|run| run.banner(Move::Opened).colour),
+        [Colour::Amber, Colour::Neutral]
+    );
+    assert_eq!(open.banner(Move::Opened).condition, Evidence::of(&open.scenario).why_open());
+    let protected = Safety::Protected(Span::from_secs(60));
+    let tones = [&open, &settled].map(|run| explore::with_safety(run, run.headline.clone(), &protected).tone);
+    assert_eq!(tones, [Tone::Fault, Tone::Good]);
+    for run in [open, settled] {
+        let condition = Evidence::of(&run.scenario).condition().unwrap();
+        for text in [report::summary(&run, ""), report::table(&run), report::markdown(&run, &[])] {
+            let words = text.split_whitespace().collect::<Vec<_>>().join(" ").replace('\\', "");
+            assert_eq!(words.matches(&condition).count(), 1, "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_search_is_unknown_if_it_tries_such_a_fault() {
+    let is_unknown = |changes: &[(&str, &str)], kind| {
+        let bounds = Bounds { faults: 1, kinds: vec![kind], budget: 5_000 };
+        let mut search = CounterexampleSearch::new(&document(JOB, changes), bounds).unwrap();
+        while !search.advance(u64::MAX) {}
+        search.answer().is_unknown()
     };
-    assert_eq!((count(&[], &[]), count(&[], &[FaultKind::Crash])), (0, 0));
-    assert_eq!((count(&[PAUSE], &[]), count(&[], &[FaultKind::Pause])), (1, 1));
-    assert_eq!(count(&[PAUSE, ("worker.A.renew.release_on_give_up", "false")], &[]), 0);
+    assert!(is_unknown(&[], FaultKind::Failover));
+    assert!(!is_unknown(&[], FaultKind::ClockJump) && !is_unknown(&[SETTLED], FaultKind::Failover));
+    let mut search = OtherFaultSearch::new(&document(JOB, &[])).unwrap();
+    while !search.advance(u64::MAX) {}
+    assert_eq!(search.cell(), Some((FixColumn::Fault(LockFault::ServerFailure), Mark::Unknown)));
 }
 
 #[test]
@@ -66,45 +151,11 @@ fn each_such_omission_fits_into_the_sentence() {
 }
 
 #[test]
-fn a_run_names_the_condition_of_its_own_faults() {
-    assert!(outlook(&document(SCHEDULER, &[PAUSE])).contains(&condition()));
-    let without_store =
-        [PAUSE, ("worker.A.program", r#"[{ acquire = "job" }, { work = "1h" }]"#), ("store", "[]")];
-    assert!(outlook(&document(SCHEDULER, &without_store)).contains(&condition()));
-    assert!(!outlook(&document(SCHEDULER, &[])).contains(&condition()));
-}
-
-#[test]
-fn a_green_verdict_names_the_condition_once() {
-    for changes in [&[][..], &[PAUSE]] {
-        let run = simulate(&document(SCHEDULER, changes).scenario().unwrap());
-        let safety = Safety::Protected(Span::from_secs(60));
-        let headline = explore::with_safety(&run, run.headline.clone(), &safety);
-        assert_eq!((headline.tone, headline.outlook.matches(&condition()).count()), (Tone::Good, 1));
-    }
-}
-
-#[test]
-fn searches_name_the_condition_of_the_faults_that_they_try() {
-    let document = document(SCHEDULER, &[]);
-    let names_it = |kind| {
-        let bounds = Bounds { faults: 1, kinds: vec![kind], budget: 20 };
-        let mut search = CounterexampleSearch::new(&document, bounds).unwrap();
-        while !search.advance(u64::MAX) {}
-        search.answer().sentence().contains(&condition())
-    };
-    assert!(names_it(FaultKind::Pause) && !names_it(FaultKind::Crash));
-    assert!(fencepost_tests::remedies::listed(&document).summary().contains(&condition()));
-    let table = LockTable::new(&document, &["kube-scheduler"], None).unwrap();
-    assert!(table.report(&[]).notes().iter().any(|note| note.contains(&condition())));
-}
-
-#[test]
 fn a_rollback_and_a_repeated_index_count_only_where_the_store_relies_on_them() {
     let count = |lock, client: &str, store| {
-        let text = SCHEDULER.replace(r#"client = "kube-scheduler""#, client);
+        let text = JOB.replace(r#"client = "azure-blob-lease""#, client);
         let scenario = document(&text, &[("lock", lock), ("store.data.kind", store)]).scenario().unwrap();
-        Evidence::of(&scenario).could_do_damage.len()
+        Evidence::with_faults(&scenario, &[FaultKind::Pause, FaultKind::Terminate]).could_do_damage.len()
     };
     let transaction = "{ kind = 'postgres-advisory', scope = 'transaction' }";
     assert_eq!(count(transaction, "", "session-checked"), 1);

@@ -40,9 +40,10 @@ fn model(library: &str, case: &Case, phases: Option<Phases>, writes_first: bool)
             String::new(),
         ),
     };
+    // The recorded Redis has an append-only file, and only its process is killed.
     let mut text = format!(
         "version = 1\ntitle = \"Job\"\nduration = \"{}s\"\nstore = [{{ name = \"s\", kind = \"unfenced\" }}]\n\
-         [lock]\nkind = \"message-queue\"\nttl = \"{ttl}ms\"\ncheck_every = \"{every}ms\"\n{more}\n",
+         [lock]\nkind = \"message-queue\"\nttl = \"{ttl}ms\"\ncheck_every = \"{every}ms\"\npersistence = \"always\"\n{more}\n",
         case.watch
     );
     if let Some(Phases { check, .. }) = phases {

@@ -61,6 +61,7 @@ fn turned_away(lock: &str, start: &str) -> Run {
 fn late_acknowledgement() -> Run {
     let changes = [
         ("worker.A.client", "bullmq"),
+        ("lock.persistence", "always"),
         ("takeover_goal", "2m"),
         ("fault", "[{ id = 'f', kind = 'crash', on = 'n1', at = '2s', for = '41s' }]"),
     ];

@@ -12,7 +12,13 @@ const THREE: (&str, &str) = ("lock.nodes", "['n1', 'n2', 'n3']");
 const SOON: (&str, &str) = ("lock.down_after", "2s");
 
 /// Kinds of lock, each with the keys of a mode.
-const MODES: [(&str, &[(&str, &str)]); 9] = [
+const MODES: [(&str, &[(&str, &str)]); 12] = [
+    ("message-queue", &[THREE, SOON]),
+    ("message-queue", &[("lock.persistence", "none"), ("lock.clock", "wall")]),
+    (
+        "message-queue",
+        &[("lock.timestamps", "client"), ("lock.check_every", "2s"), ("lock.prefetch", "true")],
+    ),
     ("postgres-row", &[THREE, SOON]),
     ("postgres-row", &[THREE, SOON, ("lock.synchronous_standbys", "1")]),
     ("postgres-row", &[("lock.sync_every", "3s")]),

@@ -146,7 +146,9 @@ impl Linter<'_> {
             offsets.chain(jumps).fold((0, 0), |(low, high): (i64, i64), by| (low.min(by), high.max(by)));
         let low = if keeps_latest { 0 } else { low };
         let most = Span::from_micros(high.abs_diff(low));
-        if most < margin || (most == margin && margin > Span::ZERO) {
+        // No queue has a margin, so only a known difference is news.
+        let is_harmless = most == Span::ZERO && self.scenario.lock.is_queue();
+        if is_harmless || most < margin || (most == margin && margin > Span::ZERO) {
             return;
         }
         let text = if most == Span::ZERO {

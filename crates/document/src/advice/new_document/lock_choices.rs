@@ -6,7 +6,7 @@ use kernel::Span;
 
 use super::{Answer, LOCKS, LockPart, Purpose, Workload};
 use crate::check::hints::StandIn;
-use crate::model::KINDS;
+use crate::model::{Deployment, KINDS};
 use crate::product::Preset;
 use format::base::nearest;
 use format::syntax::value::Table;
@@ -38,6 +38,11 @@ struct Variant {
 }
 
 const STANDBY: &str = "nodes = [\"n1\", \"n2\"]";
+
+const WITHOUT_STANDBY: [(&str, &str); 2] = [
+    ("postgres-row", "PostgreSQL: a row with an expiry time, and no standby"),
+    ("postgres-advisory", "PostgreSQL: advisory lock, and no standby"),
+];
 
 const VARIANTS: [Variant; 5] = [
     Variant {
@@ -87,6 +92,7 @@ pub struct LockChoice {
     pub(super) keys: String,
     /// Time until a takeover with the product's own lease, if its file states one.
     pub(super) takeover: Option<Span>,
+    pub(super) deployment: Option<Deployment>,
 }
 
 impl LockChoice {
@@ -188,6 +194,7 @@ impl LockChoice {
             client: None,
             keys: format!("kind = \"{kind}\""),
             takeover: None,
+            deployment: None,
         }
     }
 
@@ -238,6 +245,10 @@ fn choices() -> Vec<LockChoice> {
             keys: format!("{}\n{key}", usual.keys),
             ..usual
         });
+    }
+    for (kind, title) in WITHOUT_STANDBY {
+        let (name, deployment) = (format!("{kind}:no-standby"), Some(Deployment::NoStandby));
+        all.push(LockChoice { name, deployment, ..LockChoice::of_kind(kind, title) });
     }
     all.push(LockChoice {
         about: "Each worker embeds a Raft server, and works while that server believes that it leads.",

@@ -298,6 +298,9 @@ impl System {
         let name = self.store.part.name;
         let title = Value::String(format!("{} ({title})", self.workload.text().title));
         let mut out = format!("version = 1\ntitle = {title}\nduration = \"{}\"\n", Dur(duration));
+        if let Some(fact) = self.lock.deployment {
+            let _ = writeln!(out, "{}", fact.line());
+        }
         let _ = writeln!(out, "\n[lock]\n{keys}");
         if let Some(server) = self.lock.own_server() {
             let _ = writeln!(out, "# This kind of lock stands for the real server ({server}).");

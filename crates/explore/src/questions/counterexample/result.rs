@@ -1,6 +1,7 @@
 //! The result of a search for counterexamples.
 
 use document::model::{FaultKind, Scenario};
+use document::product::Evidence;
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
@@ -36,9 +37,16 @@ impl SearchAnswer {
         self.covered.is_complete
     }
 
-    /// Returns true if the search has found nothing, and has not looked far enough to say that there is nothing.
-    pub const fn is_unknown(&self) -> bool {
-        self.result.found.is_none() && (self.result.judged == 0 || !self.has_covered_each_fault())
+    /// Returns true if the model leaves out something that could do damage with the faults of the search.
+    pub fn is_left_open(&self) -> bool {
+        let kinds = &self.result.scope.kinds;
+        self.scenario.as_ref().is_some_and(|scenario| Evidence::with_faults(scenario, kinds).is_open())
+    }
+
+    /// Returns true if the search has found nothing, and cannot say that there is nothing.
+    pub fn is_unknown(&self) -> bool {
+        self.result.found.is_none()
+            && (self.result.judged == 0 || !self.has_covered_each_fault() || self.is_left_open())
     }
 }
 

@@ -16,6 +16,7 @@ use super::{Failure, Fix, Purpose, tuned};
 use crate::kit::lab::Lab;
 use crate::kit::remedy_set::{changes_of, completed, has_searched_duration, is_leader, remedy_set};
 use crate::kit::trial::{remedied, scenario_of, scenario_with};
+use crate::questions::system::standby_among;
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]
@@ -127,8 +128,19 @@ pub(super) struct Attempt<'a> {
 }
 
 impl Attempt<'_> {
+    /// Returns the edits. One for a standby that only the run to repair has also adds that standby.
+    fn remedies(&self, duration: Option<Span>) -> Option<Vec<Remedy>> {
+        let mut remedies = self.candidate.remedies(&self.goal.document, duration)?;
+        if let Some(standby) = standby_among(&self.goal.run.changes)
+            && scenario_of(remedied(&self.subject.document, &changes_of(&remedies))).is_none()
+        {
+            remedies.first_mut()?.changes.insert(0, standby.clone());
+        }
+        Some(remedies)
+    }
+
     fn fixed(&self, document: &Document, duration: Option<Span>) -> Option<Document> {
-        remedied(document, &changes_of(&self.candidate.remedies(&self.goal.document, duration)?))
+        remedied(document, &changes_of(&self.remedies(duration)?))
     }
 
     /// Tries the durations in order, until one removes the failure for the other starts as well.
@@ -165,8 +177,7 @@ impl Attempt<'_> {
         lab.lift_budget();
         let fixed = best.and_then(|best| scenario_of(self.fixed(&subject.document, best.duration)));
         let cost = if best.is_some() { cost(lab, fixed.clone()).await } else { None };
-        let remedies =
-            duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
+        let remedies = duration.and_then(|duration| self.remedies(duration)).unwrap_or_default();
         let tried = Tried {
             candidate: candidate.clone(),
             remedies: last.map(|_| remedies.clone()),

@@ -7,7 +7,7 @@ use super::variations::Range;
 use super::{Failure, FixColumn, Origin};
 use crate::kit::cell::FixCell;
 use crate::kit::deviation::Deviation;
-use crate::questions::system::System;
+use crate::questions::system::{System, standby_among};
 
 /// A run that fails with other faults than those of the document.
 #[derive(Clone, Debug)]
@@ -37,6 +37,7 @@ impl Exposure {
             exposure = Self { deviation: Deviation::NoFault, changes, has_fault: false, ..exposure };
         } else if let Some(hit) = &cell.added
             && !system.has_added_rival()
+            && standby_among(&exposure.changes).is_none()
             && (hit.fault.on.len() == 1 || !hit.fault.other_side.is_empty())
             && let Some(range) = Range::of_added(subject, &hit.fault, hit.at)
         {

@@ -88,6 +88,8 @@ pub struct Fixes {
     pub unchecked: Option<String>,
     /// True if the budget did not suffice for all remedies, or for all faults of a scenario without a failure.
     pub is_cut_short: bool,
+    /// True if a cell of the scenario as it is has no result, because of something that the model leaves out.
+    pub is_left_open: bool,
     /// Number of simulation steps.
     pub steps: u64,
     /// Basis of the model of the workers' product.
@@ -172,7 +174,7 @@ impl Fixes {
     /// Returns true if the search is over, has covered each fault without a failure, and the scenario does not stand for
     /// an incident that can be worse.
     pub fn needs_no_fix(&self) -> bool {
-        self.found_no_failure() && !self.is_open_ended && !self.is_cut_short
+        self.found_no_failure() && !self.is_open_ended && !self.is_cut_short && !self.is_left_open
     }
 
     pub(crate) fn found_no_failure(&self) -> bool {

@@ -47,6 +47,8 @@ pub struct Cell {
     pub(crate) waits_for_server: bool,
     /// The mark that the cell has unless its data has a worse one.
     pub(crate) of_work: Mark,
+    /// The reason for which the cell is unknown although its runs have no damage.
+    pub(crate) left_out: Option<String>,
     found: Found,
     /// The faults that every row has in this column, at their full size.
     tried: Vec<(AddedFault, Span)>,
@@ -56,6 +58,8 @@ pub struct Cell {
 
 /// Returns the document of a run. It lasts until the end of the sample.
 pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
+    let with_standby = if sample.has_standby { row.with_standby() } else { None };
+    let row = with_standby.as_ref().unwrap_or(row);
     let is_stuck = sample.badness.availability == Availability::Stuck;
     let lasting = lasting_until(&row.document.scenario().ok()?, span(sample.end), is_stuck);
     let mut document = changed(&sample.fault.alone_in(&row.document, sample.at)?.0, &lasting)?;
@@ -120,8 +124,15 @@ impl Cell {
         if !found.gets_work_done || row.token == Token::Missing {
             of_work = Mark::NotDone;
         }
+        let is_undamaged = Mark::of_data(worst.badness.harm, worst.badness.is_at_risk, worst.badness.data)
+            == Mark::NoneFound;
         Some(Self {
             fault,
+            left_out: if is_undamaged {
+                fault.evidence(&row.document.scenario().ok()?).why_open()
+            } else {
+                None
+            },
             data: worst.badness.data,
             is_at_risk: worst.badness.is_at_risk,
             availability: found.availability,
@@ -147,7 +158,15 @@ impl Cell {
 
     /// Returns the result in one word.
     pub fn mark(&self) -> Mark {
-        Mark::of_data(self.harm(), self.is_at_risk, self.data).max(self.of_work)
+        match Mark::of_data(self.harm(), self.is_at_risk, self.data).max(self.of_work) {
+            Mark::NoneFound if self.is_left_open() => Mark::Unknown,
+            mark => mark,
+        }
+    }
+
+    /// Returns true if no run has damage, but the model leaves out something that could do some with these faults.
+    pub const fn is_left_open(&self) -> bool {
+        self.left_out.is_some()
     }
 
     /// Returns the mark of a place in a table. One without a cell is unknown.
@@ -220,7 +239,7 @@ impl Cell {
         }
         for (fault, size) in self.tried.iter().copied().filter(|_| self.bounds_idle()) {
             let is_restart = self.found.idlest.fault.length == Some(RESTART);
-            let is_idlest = is_restart == (fault == AddedFault::Restart);
+            let is_idlest = is_restart == (fault == AddedFault::Restart) && !self.found.idlest.has_standby;
             let witness = is_idlest.then(|| witness(self.idle_run.as_ref().unwrap_or(&self.run)));
             let scope = scope(fault, (size, size), self.found.starts);
             claims.push(Claim {

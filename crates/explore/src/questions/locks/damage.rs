@@ -31,8 +31,8 @@ pub(crate) struct OwnLock {
     document: Document,
     row: LockRow,
     survey: Arc<Survey>,
-    /// The change that adds a second worker, if the row has one.
-    rival: Vec<ValueChange>,
+    /// The changes that add a second worker and a standby, if the row has them.
+    added: Vec<ValueChange>,
     checks_lease: bool,
 }
 
@@ -50,8 +50,20 @@ impl OwnLock {
             document: changed(document, &rival)?,
             row,
             survey,
-            rival,
+            added: rival,
             checks_lease: setup.checks_lease(),
+        })
+    }
+
+    /// Returns the same with the standby that the document leaves open. Takes a few simulations.
+    fn with_standby(&self) -> Option<Self> {
+        let row = self.row.with_standby()?;
+        Some(Self {
+            document: changed(&self.document, row.standby.as_slice())?,
+            survey: Arc::new(survey(&row)?.0),
+            added: [&self.added, row.standby.as_slice()].concat(),
+            row,
+            checks_lease: self.checks_lease,
         })
     }
 
@@ -66,7 +78,7 @@ impl OwnLock {
     /// Returns the changes that give the run without a fault, if that is unsafe already.
     pub(crate) fn unsafe_without_fault(&self) -> Option<Vec<ValueChange>> {
         let no_faults = ValueChange { path: "fault".to_owned(), value: "[]".to_owned() };
-        let changes = [self.rival.clone(), self.survey.lengthening.clone(), vec![no_faults]];
+        let changes = [self.added.clone(), self.survey.lengthening.clone(), vec![no_faults]];
         self.survey.judged.assessment.is_unsafe.then(|| changes.concat())
     }
 
@@ -82,12 +94,25 @@ impl OwnLock {
         fault: LockFault,
         pauses: Option<&Arc<Record>>,
     ) -> Option<FixCell> {
+        let cell = self.as_stated_under(lab, fault, pauses).await?;
+        if fault != LockFault::ServerFailure || cell.fails() || !self.survey.scenario.leaves_standby_open() {
+            return Some(cell);
+        }
+        Some(cell.join(self.with_standby()?.as_stated_under(lab, fault, None).await?))
+    }
+
+    async fn as_stated_under(
+        &self,
+        lab: &Lab,
+        fault: LockFault,
+        pauses: Option<&Arc<Record>>,
+    ) -> Option<FixCell> {
         let Self { row, survey, .. } = self;
         let column = Column::search(lab, (row, survey), fault, Sought::Damage, pauses).await;
         let mut cell = self.of_column(&column)?;
         if !cell.fails() {
             let claims = never_damaged(row, fault, claimed_starts(survey, fault), column.covered.runs);
-            cell.claims = claims.into_iter().map(|claim| claim.about(&self.rival)).collect();
+            cell.claims = claims.into_iter().map(|claim| claim.about(&self.added)).collect();
         }
         if matches!(cell.least_mark, Mark::Damage | Mark::NotDone) {
             return Some(cell);
@@ -174,7 +199,7 @@ impl OwnLock {
                 Deviation::Added(fault.clone(), *role)
             };
         let mark = if survey.gets_work_done { Mark::NoneFound } else { Mark::NotDone };
-        let changes = [self.rival.clone(), survey.changes(&self.document, fault, *at)].concat();
+        let changes = [self.added.clone(), survey.changes(&self.document, fault, *at)].concat();
         let mut cell = FixCell::of_hit(hit, mark, deviation, changes);
         let is_pause = role.is_worker() && matches!(fault.form, Form::Pause | Form::PauseBeforeSend);
         if let Some(run) = cell.failed.as_mut().filter(|_| is_pause && fault.length.is_some()) {

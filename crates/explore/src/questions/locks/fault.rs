@@ -1,6 +1,7 @@
 //! The columns of a table, and the faults that stand for each.
 
 use document::model::{Fault, FaultKind, Scenario};
+use document::product::{Evidence, FaultOn, Part};
 
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::claim::AddedFault;
@@ -73,6 +74,27 @@ impl LockFault {
             }
             _ => None,
         }
+    }
+
+    /// Returns the evidence for a scenario's cell in this column.
+    pub(crate) fn evidence(self, scenario: &Scenario) -> Evidence {
+        const FAILOVER: FaultOn = FaultOn(FaultKind::Failover, Some(Part::Lock));
+        const SERVER_CRASH: FaultOn = FaultOn(FaultKind::Crash, Some(Part::Lock));
+        let faults: &[FaultOn] = match self {
+            Self::Pause => &[FaultOn(FaultKind::Pause, None)],
+            Self::DelayedWrite => &[FaultOn(FaultKind::Delay, None)],
+            Self::Partition => &[FaultOn(FaultKind::Partition, None)],
+            Self::ClockJump => &[FaultOn(FaultKind::ClockJump, None)],
+            Self::Failover | Self::ServerFailure => &[FAILOVER, SERVER_CRASH],
+            Self::Restart => &[SERVER_CRASH],
+            Self::Crash => &[
+                FaultOn(FaultKind::Crash, Some(Part::Worker)),
+                FaultOn(FaultKind::PowerOff, Some(Part::Worker)),
+                FaultOn(FaultKind::Crash, Some(Part::Store)),
+            ],
+            Self::Shutdown => &[FaultOn(FaultKind::Terminate, None)],
+        };
+        Evidence::of_cell(scenario, faults)
     }
 
     /// Returns the faults that claims name.

@@ -60,6 +60,8 @@ pub(super) struct Sample {
     pub(super) at: Span,
     /// True if the fault is not the one that every row has in this column.
     pub(super) is_other_fault: bool,
+    /// True if the run has a standby that the document of its row leaves open.
+    pub(super) has_standby: bool,
     /// Step at which the run has settled, or at which work that outlasts the scenario ends.
     pub(super) end: u64,
     pub(super) badness: Badness,
@@ -131,13 +133,14 @@ impl Found {
 
 impl Sample {
     fn save(&self) -> Value {
-        let Self { fault, role, at, is_other_fault, end, badness } = self;
+        let Self { fault, role, at, is_other_fault, has_standby, end, badness } = self;
         json!({
             "fault": save_fault(fault),
             "role": index(&Role::ALL, role),
             "at": steps(*at),
             "offset_us": at.as_micros() % STEP_MICROS,
             "is_other_fault": is_other_fault,
+            "has_standby": has_standby,
             "end": end,
             "harm": index(&Harm::ALL, &badness.harm),
             "data": index(&Data::ALL, &badness.data),
@@ -155,6 +158,7 @@ impl Sample {
             role: item(&Role::ALL, &saved["role"])?,
             at: span(number(&saved["at"])?) + time("offset_us")?,
             is_other_fault: saved["is_other_fault"].as_bool()?,
+            has_standby: saved["has_standby"].as_bool()?,
             end: number(&saved["end"])?,
             badness: Badness {
                 harm: item(&Harm::ALL, &saved["harm"])?,

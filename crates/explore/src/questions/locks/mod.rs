@@ -23,7 +23,7 @@ pub use self::fault::LockFault;
 pub(crate) use self::job::Adjustment;
 pub use self::report::LockReport;
 pub(crate) use self::report::Standing;
-pub(crate) use self::row::{DOWN_AFTER, LAG, Token};
+pub(crate) use self::row::{DOWN_AFTER, Token};
 pub use self::row::{LockRow, Obstacle};
 pub use self::search::CellSearch;
 pub use self::setup::LockSetup;

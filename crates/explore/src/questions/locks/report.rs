@@ -127,7 +127,8 @@ impl<'a> LockReport<'a> {
         for (row, cells) in fit {
             let has_failed = |cell: &Cell| cell.is_unsafe() || cell.is_at_risk;
             let failed = cells.iter().filter(|cell| has_failed(cell)).map(|cell| cell.fault);
-            let open = cells.iter().filter(|cell| !cell.is_intact() && !has_failed(cell));
+            let open =
+                cells.iter().filter(|cell| (!cell.is_intact() || cell.is_left_open()) && !has_failed(cell));
             let open: Vec<_> = open.map(|cell| cell.fault).collect();
             let further: Vec<_> = failed.filter(|fault| !standing.common.contains(fault)).collect();
             let undone = cells.iter().filter(|cell| cell.of_work == Mark::NotDone && !has_failed(cell));

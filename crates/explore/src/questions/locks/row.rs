@@ -2,15 +2,14 @@
 
 use document::model::{Lock, Scenario, Wait, requires_tokens};
 use document::remedies::{RemedyKind, has_no_token};
-use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
+use document::{Document, Dur, LockKey, Path, Problem, Value, ValueChange, WorkerKey};
 use kernel::Span;
 
 use super::setup::holder;
 use super::{CellSearch, LockFault, LockSetup, LockTable};
+use crate::kit::catalogue::Lengths;
 use crate::kit::new_fault::{table, text};
 
-/// Replication lag of Redis. The model has none by default, which no network achieves.
-pub(crate) const LAG: Span = Span::from_millis(100);
 /// Sentinel's down-after-milliseconds, as in its tutorial.
 pub(crate) const DOWN_AFTER: Span = Span::from_secs(5);
 
@@ -53,6 +52,8 @@ pub struct LockRow {
     pub(crate) has_added_rival: bool,
     /// The workers of a preset never send a write again. One such row also tries the user's retry, with this document.
     pub(super) with_retries: Option<Document>,
+    /// The change that has added a standby to the document, in the row [for a failover](Self::with_standby).
+    pub(super) standby: Option<ValueChange>,
 }
 
 /// Gives the lock of a preset a lease, and the settings that its documentation demands.
@@ -67,13 +68,19 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
         Lock::RedisReplicated(_) => {
             document.set(&Path::lock(LockKey::PERSISTENCE), "always")?;
             document.set_value(&Path::lock(LockKey::NODES), Value::Array(vec![text("n1"), text("n2")]))?;
-            document.set_value(&Path::lock(LockKey::LAG), text(Dur(LAG)))?;
             document.set_value(&Path::lock(LockKey::DOWN_AFTER), text(Dur(DOWN_AFTER)))
         }
         // The algorithm demands this, or that a crashed server stays down for a whole lease.
         Lock::Redlock(_) => document.set(&Path::lock(LockKey::PERSISTENCE), "always"),
-        // The usual client is Curator, which reports a lost session only after the next holder has begun.
+        // The usual client is Curator, which reports a lost session only after the next holder has begun. A leader that is
+        // cut off can answer for one more tick.
         Lock::Zookeeper(_) if !preset.has_preset() => {
+            let tick =
+                preset.lock.timers_for(lease).into_iter().map(|(_, tick)| tick).max().unwrap_or_default();
+            document.set_value(
+                &Path::worker("A", WorkerKey::MARGIN),
+                text(Dur(tick.rounded_up_to(Span::from_millis(1)))),
+            )?;
             document.set(&Path::worker("A", WorkerKey::RENEW_ANCHOR), "sent")
         }
         _ => Ok(()),
@@ -123,6 +130,7 @@ impl LockRow {
             fault: setup.fault,
             has_added_rival: false,
             with_retries: None,
+            standby: None,
         }
     }
 
@@ -142,6 +150,19 @@ impl LockRow {
             Ok(_) => {}
         }
         self.document.set("title", &self.title())
+    }
+
+    /// Returns the row with a standby, if its document leaves open whether there is one. Its faults outlast the promotion.
+    pub(super) fn with_standby(&self) -> Option<Self> {
+        let scenario = self.document.scenario().ok().filter(Scenario::leaves_standby_open)?;
+        let mut names =
+            std::iter::once("standby".to_owned()).chain((2..).map(|nth| format!("standby-{nth}")));
+        let name = names.find(|name| !self.document.is_name_taken(name))?;
+        let (mut document, path) = (self.document.clone(), Path::lock(LockKey::NODES));
+        document.set_value(&path, Value::Array(vec![text(&scenario.lock.nodes()[0]), text(name)])).ok()?;
+        let standby = Some(ValueChange { value: document.at(&path)?.to_string(), path: path.to_string() });
+        let fault = Lengths::with_failover(self.fault, &document.scenario().ok()?.lock);
+        Some(Self { document, fault, standby, ..self.clone() })
     }
 
     /// Returns true if the row has stores, and each of them checks its writes.

@@ -80,6 +80,13 @@ impl CellSearch {
 }
 
 async fn search(lab: &Lab, row: &LockRow, fault: LockFault) -> Option<Found> {
+    let found = search_as_stated(lab, row, fault).await?;
+    let with_standby = if fault == LockFault::ServerFailure { row.with_standby() } else { None };
+    let Some(row) = with_standby else { return Some(found) };
+    Some(found.join(search_as_stated(lab, &row, fault).await?))
+}
+
+async fn search_as_stated(lab: &Lab, row: &LockRow, fault: LockFault) -> Option<Found> {
     let survey = lab.survey(|| survey(row)).await?;
     let starts = claimed_starts(&survey, fault);
     let idle = idle_times(lab, row, &survey, fault).await;
@@ -131,6 +138,7 @@ async fn search(lab: &Lab, row: &LockRow, fault: LockFault) -> Option<Found> {
         role: hit.role,
         at: hit.at,
         is_other_fault: false,
+        has_standby: row.standby.is_some(),
         end: steps(hit.judged.end.since(SimTime::ZERO)),
         badness: Badness::of(hit, &survey.scenario),
     };

@@ -52,6 +52,8 @@ pub struct LockSetup {
     /// Items of the list `store`.
     sections: Vec<Value>,
     seed: u64,
+    /// The value of `deployment`, if the document has one.
+    deployment: Option<Value>,
     delay: Span,
 }
 
@@ -122,6 +124,7 @@ impl LockSetup {
             lacks_renewals: own_lease > Span::ZERO && !client.renews,
             program,
             sections: Vec::new(),
+            deployment: document.at(&Path::scenario(ScenarioKey::DEPLOYMENT)).cloned(),
             seed: scenario.seed,
             delay: scenario.network.delay.map_or(Span::from_millis(1), |delay| delay.0),
         };
@@ -213,6 +216,9 @@ impl LockSetup {
         let time = |time| text(Dur(time));
         let on_loss = |usual| text(if self.ignores_loss { "ignore" } else { usual });
         document.set("seed", &self.seed.to_string())?;
+        if let Some(facts) = &self.deployment {
+            document.set_value(&Path::scenario(ScenarioKey::DEPLOYMENT), facts.clone())?;
+        }
         let duration = (self.program.total() + self.fault.times(2)).rounded_up_to(SECOND);
         [
             (Path::table(Owner::Store, ""), Value::Array(self.sections.clone())),

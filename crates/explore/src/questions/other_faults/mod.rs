@@ -38,7 +38,9 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    fn of(column: FixColumn, cell: Option<&FixCell>) -> Self {
+    fn of(column: FixColumn, cell: Option<&FixCell>, scenario: &Scenario) -> Self {
+        let cell = cell.map(|cell| cell.clone().with_evidence(&column.evidence(scenario)));
+        let cell = cell.as_ref();
         let repeats_write = cell.is_some_and(FixCell::is_own_retry);
         let mark = if repeats_write { Mark::NoneFound } else { cell.map_or(Mark::Unknown, FixCell::mark) };
         Self {
@@ -243,9 +245,10 @@ impl Findings {
         if let Some((column, run)) = cells.iter().find_map(lost_grant) {
             self.note(column, run);
         }
+        let Ok(scenario) = system.document.scenario() else { return };
         let (own, singles): (Vec<Summary>, Vec<Summary>) = cells
             .iter()
-            .map(|(column, cell)| Summary::of(*column, cell.as_ref()))
+            .map(|(column, cell)| Summary::of(*column, cell.as_ref(), &scenario))
             .partition(|cell| cell.worst.1 == FixColumn::OtherStarts);
         let singles = self.singles.get().cloned().into_iter().chain(singles).reduce(Summary::join);
         if let Some(singles) = singles.filter(|_| self.found.get().is_none()) {

@@ -12,7 +12,7 @@ fn argued(table: &str) -> Option<&'static str> {
         // The first four change a run. The others do not, or a figure holds for all their values.
         "" => {
             "network lock store worker $schema version title about takeaway subject keywords source duration \
-             takeover_goal starts seed fault assumed spelling focus expect variant recording step"
+             takeover_goal deployment starts seed fault assumed spelling focus expect variant recording step"
         }
         // Experiments have these unchanged, and `bounds` has the conditions for their values.
         "network" | "link" => "delay jitter link from to both_ways",

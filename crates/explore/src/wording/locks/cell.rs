@@ -89,7 +89,7 @@ impl Cell {
         let when =
             if self.needs_no_fault { ", even without a fault".to_owned() } else { format!(" if {form}") };
         let text = match (mark, self.harm()) {
-            (Mark::Unknown, _) => return unknown(Some(self.covered())),
+            (Mark::Unknown, _) => return unknown(Some(self.covered()), self.left_out.as_deref()),
             (_, Harm::Effects) => format!("damage{when}"),
             (_, Harm::StaleWrite) => {
                 format!("damage: a stale write changes the data{when}; no effect is applied twice")

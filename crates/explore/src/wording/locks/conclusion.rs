@@ -7,8 +7,8 @@ use document::text::{capitalised, join_words};
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::mark::Mark;
-use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
-use crate::wording::faults::not_tried;
+use crate::questions::locks::{Adjustment, Cell, LockFault, LockReport, LockRow, LockTable, Standing};
+use crate::wording::faults::{assumed_copies, not_tried};
 use crate::wording::fixes::joined;
 
 impl LockReport<'_> {
@@ -121,6 +121,9 @@ impl LockReport<'_> {
 
     fn advice(self, standing: &Standing<'_>) -> String {
         let Standing { common, best, .. } = standing;
+        if standing.is_open() && self.cells.iter().flatten().any(Cell::is_left_open) {
+            return "Check in your own system what the model leaves out.".to_owned();
+        }
         if standing.is_open() {
             return "Those runs do not settle, so open them to see what is still under way.".to_owned();
         }
@@ -191,9 +194,18 @@ impl LockReport<'_> {
 }
 
 impl LockRow {
-    /// Returns a sentence about what the model of the row's products leaves out, if that could do damage.
+    /// Returns sentences about what the model of the row's products leaves out that could do damage, and about the copies
+    /// that it assumes.
     pub(super) fn condition(&self) -> Option<String> {
-        Evidence::with_faults(&self.document.scenario().ok()?, &KINDS).condition()
+        let scenario = self.document.scenario().ok()?;
+        // The settings of a preset have its lag.
+        let copies =
+            if self.is_own() || scenario.leaves_standby_open() { assumed_copies(&scenario) } else { None };
+        Evidence::of_table(&scenario, &KINDS)
+            .condition()
+            .into_iter()
+            .chain(copies)
+            .reduce(|one, next| format!("{one} {next}"))
     }
 }
 

@@ -1,11 +1,11 @@
 //! The setup of a table and of its rows.
 
 use document::Problem;
-use document::model::{Lock, Wait};
+use document::model::{ASSUMED_LAG, Lock, Wait};
 use document::text::{join_words, rounded_length};
 use kernel::Span;
 
-use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Obstacle, Token};
+use crate::questions::locks::{Adjustment, DOWN_AFTER, LockRow, LockSetup, Obstacle, Token};
 
 pub(super) const REPEATS: &str = "The cells leave out a holder's own retry: no lock prevents it.";
 
@@ -120,16 +120,15 @@ impl LockRow {
             Lock::RedisReplicated(_) => {
                 return Some(format!(
                     "Each write is on disk. The replica lags by {} and is promoted after {}.",
-                    rounded_length(LAG),
+                    rounded_length(ASSUMED_LAG),
                     rounded_length(DOWN_AFTER)
                 ));
             }
             Lock::Redis(_) => "Nothing is on disk, as by default.",
             Lock::Redlock(_) => "Each write is on disk. Assumes that most clocks do not jump.",
             Lock::Zookeeper(_) if !has_library => {
-                "Unlike Curator, the holder counts from its last answered ping."
+                "Unlike Curator, the holder counts from its last answered ping, and stops one tick early."
             }
-            Lock::PostgresRow(_) => "No standby.",
             Lock::Kubernetes(_) => "The model has no second API server.",
             _ => return None,
         };

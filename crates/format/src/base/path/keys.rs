@@ -42,7 +42,7 @@ macro_rules! keys {
 keys! {
     /// A key at the top of a document, other than that of an [`Owner`].
     ScenarioKey of Scenario {
-        ABOUT "about", ASSUMED "assumed", DURATION "duration", EXPECT "expect", FOCUS "focus",
+        ABOUT "about", ASSUMED "assumed", DEPLOYMENT "deployment", DURATION "duration", EXPECT "expect", FOCUS "focus",
         KEYWORDS "keywords", RECORDING "recording", SEED "seed", SOURCE "source", SPELLING "spelling",
         STARTS "starts", STEP "step", SUBJECT "subject", TAKEAWAY "takeaway", TAKEOVER_GOAL "takeover_goal",
         TITLE "title", VARIANT "variant", VERSION "version",
@@ -58,8 +58,8 @@ keys! {
         LOCK_DELAY "lock_delay", NODES "nodes", PERSISTENCE "persistence", POOLER "pooler",
         PROMOTE_EXTEND "promote_extend", READS "reads", RENEW_DEADLINE "renew_deadline",
         REPLY_BEFORE_EXPIRY "reply_before_expiry", RESTORE_BUMP "restore_bump", RETRY "retry",
-        SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", SWITCH_REGION "switch_region", TAKEOVER "takeover",
-        TICK "tick", TIMESTAMPS "timestamps", TOKEN "token", TTL "ttl", WAIT "wait",
+        SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", SWITCH_REGION "switch_region",
+        SYNC_EVERY "sync_every", TAKEOVER "takeover", TICK "tick", TIMESTAMPS "timestamps", TOKEN "token", TTL "ttl", WAIT "wait",
         WAIT_TIMEOUT "wait_timeout",
     }
     /// A key of the network.

@@ -391,7 +391,7 @@ impl Describer<'_> {
     /// Says whose clock ends a lease, where the client decides that.
     fn deciding_clock(&self) -> Option<Behaviour> {
         let lock = &self.client.lock;
-        let (key, choices) = if lock.has_key(LockKey::TIMESTAMPS) && self.has_lease() {
+        let (key, choices) = if lock.has_key(LockKey::TIMESTAMPS) && self.has_lease() && !lock.is_queue() {
             let key = "lock.timestamps";
             (
                 key,

@@ -30,7 +30,7 @@ fn verdict_lines(run: &Run) -> impl Iterator<Item = String> {
 
 /// Returns the assumptions of a good result, or the likely mistake and the model's own choice behind a bad one.
 fn doubts(run: &Run) -> impl Iterator<Item = String> {
-    let assumptions = run.assumptions.iter().map(Assumption::text).chain(run.assumption_about_lag());
+    let assumptions = run.assumptions.iter().map(Assumption::text).chain(run.conditions());
     assumptions.chain(crate::present::why::flaw(run)).chain(choice_of_replica(run)).chain(read_index(run))
 }
 

@@ -49,6 +49,9 @@ pub(super) fn check_default(run: &Run) -> Option<Outcome> {
         ..outcome.clone()
     };
     Some(match assessment.data {
+        Data::Intact if run.is_left_open() => {
+            unknown("the model leaves out something that could do damage with its faults")
+        }
         Data::Intact => Outcome { ok: true, ..outcome },
         Data::NotModelled => unknown("the workers have no common store, so damage is not modelled"),
         Data::Open => unknown(&assessment.unsettled.map(unsettled_reason).unwrap_or_default()),

@@ -7,6 +7,7 @@ use document::product::Evidence;
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::search::Work;
+use crate::kit::trial::{remedied, scenario_of};
 use crate::questions::fixes::candidate::Tried;
 use crate::questions::fixes::cells::{Cells, Columns};
 use crate::questions::fixes::goal::{Goal, Subject};
@@ -99,6 +100,9 @@ impl Findings {
 
     pub(super) fn fixes(mut self, spent: Work, is_over: bool) -> Fixes {
         let listed = self.complete_fixes();
+        let columns = self.columns();
+        let first_row = self.cells.first().map(|cells| self.row(cells, &columns).cells).unwrap_or_default();
+        let is_left_open = first_row.iter().flatten().any(|cell| cell.left_out.is_some());
         let Self { subject, goals, tried, is_cut_short, remark, .. } = self;
         let shares = subject.shares();
         // A fix for one failure of a run can remove its other ones, too.
@@ -131,13 +135,14 @@ impl Findings {
             unrepaired,
             unchecked: unchecked.map(|store| store.name.clone()),
             is_over,
-            evidence: Evidence::with_faults(&subject.scenario, &KINDS),
+            evidence: Evidence::of_table(&subject.scenario, &KINDS),
             scenario: subject.scenario.clone(),
             is_open_ended: subject.is_open_ended()
                 || (goals.is_empty() && subject.scenario.warning_of_import().is_some()),
             runs: spent.runs,
             steps: spent.steps,
             is_cut_short,
+            is_left_open,
             remark,
         }
     }
@@ -173,8 +178,14 @@ impl Findings {
     fn row(&self, cells: &Cells, columns: &Columns) -> FixTableRow {
         let fix = self.fix_of(cells);
         let remedy = fix.map_or(&[][..], |fix| &fix.changes);
+        let scenario = cells.scenario();
+        // The run to repair can have other servers than the row.
+        let repaired = self.goals.first().and_then(|goal| scenario_of(remedied(&goal.document, remedy)));
         let cell = |column: &FixColumn| {
-            let cell = cells.cell(*column, columns, fix, &self.cells[0])?;
+            let is_of_goal = matches!(column, FixColumn::ThisRun | FixColumn::OwnFault);
+            let scenario = if is_of_goal { &repaired } else { &scenario };
+            let evidence = scenario.as_ref().map(|scenario| column.evidence(scenario)).unwrap_or_default();
+            let cell = cells.cell(*column, columns, fix, &self.cells[0])?.with_evidence(&evidence);
             Some(cell.finished(remedy, &self.subject.scenario))
         };
         FixTableRow {
