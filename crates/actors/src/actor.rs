@@ -3,7 +3,7 @@
 use kernel::{Input, Machine, MapOutbox, Mono, Now, Outbox, QuietRounds, Rng, Span, StartReason};
 
 use crate::types::{Disk, Msg, Role, SimTypes, Timer};
-use crate::{BackgroundWriter, GrantChecker, Sidecar, Sweeper, Worker};
+use crate::{BackgroundWriter, GrantChecker, Reaper, Sidecar, Sweeper, Worker};
 
 /// The state machine of a process, with a variant for each kind of process.
 #[derive(Clone, Debug)]
@@ -17,6 +17,7 @@ pub enum Actor {
     /// A node of a journal.
     Journal(stores::journal::Node),
     Sweeper(Sweeper),
+    Reaper(Reaper),
     Sidecar(Sidecar),
     /// Other clients of the lock service, which write keys but acquire no locks.
     BackgroundWriter(BackgroundWriter),
@@ -34,6 +35,7 @@ impl Actor {
             | Self::Store(..)
             | Self::Journal(_)
             | Self::Sweeper(_)
+            | Self::Reaper(_)
             | Self::Sidecar(_)
             | Self::BackgroundWriter(_) => 0,
         }
@@ -66,6 +68,7 @@ impl Machine for Actor {
             }
             Self::Worker(worker) => worker.on(input, now, out),
             Self::Sweeper(sweeper) => sweeper.on(input, now, out),
+            Self::Reaper(reaper) => reaper.on(input, now, out),
             Self::Sidecar(sidecar) => sidecar.on(input, now, out),
             Self::BackgroundWriter(background_writer) => background_writer.on(input, now, out),
         }
@@ -95,6 +98,7 @@ impl Machine for Actor {
             })),
             Self::Worker(worker) => Self::Worker(worker.start(rng)),
             Self::Sweeper(sweeper) => Self::Sweeper(sweeper.start(rng)),
+            Self::Reaper(reaper) => Self::Reaper(*reaper),
             Self::Sidecar(sidecar) => Self::Sidecar(sidecar.start(start, rng)),
             Self::BackgroundWriter(background_writer) => Self::BackgroundWriter(background_writer.start(rng)),
         }
@@ -128,6 +132,7 @@ impl Machine for Actor {
                 Self::Store(..)
                 | Self::Journal(_)
                 | Self::Sweeper(_)
+                | Self::Reaper(_)
                 | Self::Sidecar(_)
                 | Self::BackgroundWriter(_),
                 _,

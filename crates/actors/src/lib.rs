@@ -10,6 +10,7 @@ mod background_writer;
 mod clients;
 mod grant_checker;
 
+mod reaper;
 mod sidecar;
 mod steps;
 mod sweeper;
@@ -19,6 +20,7 @@ mod worker;
 pub use actor::Actor;
 pub use background_writer::BackgroundWriter;
 pub use grant_checker::{GrantChecker, GrantCheckerConfig};
+pub use reaper::Reaper;
 pub use sidecar::LockStatus;
 pub use sidecar::{Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
 pub use steps::{run_until, skip_quiet_rounds, step};

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use kernel::{DiskState, EventName, MachineTypes};
 use locks::RequestPurpose;
+use locks::redis::reaper::Command;
 
 use crate::{SidecarMsg, SweeperNote, WorkerNote, WorkerTimer};
 
@@ -21,6 +22,7 @@ impl MachineTypes for SimTypes {
 
     fn message_kind(msg: &Msg) -> Option<&'static str> {
         Some(match msg {
+            Msg::Lock(locks::Msg::Reaper(Command::Heartbeat(_))) | Msg::Heartbeat => "heartbeats",
             Msg::Lock(msg) => match msg.purpose()? {
                 RequestPurpose::Claim => "claims",
                 RequestPurpose::Renewal => "renewals",
@@ -29,7 +31,6 @@ impl MachineTypes for SimTypes {
             },
             Msg::Store(stores::Msg::Request { op, .. }) if op.precondition().is_some() => "writes",
             Msg::Store(stores::Msg::Request { op: stores::Op::Read, .. }) => "reads",
-            Msg::Heartbeat => "heartbeats",
             Msg::Store(_) | Msg::Sidecar(_) | Msg::Terminate => return None,
         })
     }
@@ -72,7 +73,7 @@ pub enum Timer {
     Store(stores::Timer),
     /// Timer of a worker's program.
     Worker(WorkerTimer),
-    /// A sweeper starts its next sweep.
+    /// A sweeper or a reaper starts its next sweep.
     Sweep,
     /// The lock service has not answered a [`crate::GrantChecker`] in time.
     GrantCheckTimeout,

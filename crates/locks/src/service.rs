@@ -9,6 +9,7 @@ use kernel::{DiskState, Input, Keepalive, MachineTypes, Mono, Now, Outbox, Proce
 
 use crate::database::Transactions;
 use crate::kinds::{AnyService, Peer, Reply};
+use crate::redis::reaper;
 use crate::{GrantId, Key, LeaseId, Msg, Request, ServerNote, claim};
 
 /// Message, timer, disk and note types of a server.
@@ -131,6 +132,15 @@ pub(crate) trait Service {
     }
     /// Handles a message from another server of the service.
     fn on_peer_message(&mut self, _from: ProcessId, _peer: &Peer, _now: Now, _out: &mut ServiceOutput) {}
+    /// Handles a heartbeat of a job, or a run of the reaper.
+    fn on_reaper(
+        &mut self,
+        _from: ProcessId,
+        _command: &reaper::Command,
+        _now: Now,
+        _out: &mut ServiceOutput,
+    ) {
+    }
     /// Handles a message that another server of the service refused: its process is gone.
     fn on_peer_gone(&mut self, _peer: ProcessId) {}
     /// Handles the end of a client's connection.
@@ -236,6 +246,9 @@ impl Server {
             }
             Input::Message { from, msg: Msg::Peer(peer) } => {
                 service.on_peer_message(from, peer, now, &mut output)
+            }
+            Input::Message { from, msg: Msg::Reaper(command) } => {
+                service.on_reaper(from, command, now, &mut output)
             }
             Input::Timer(ServerTimer::Service) => {
                 self.next_deadline = None;

@@ -16,6 +16,7 @@ use std::rc::Rc;
 
 use kernel::{EventName, Input, Mono, Now, Outbox, ProcessId, Rng, Span};
 use locks::message_queue::Removal;
+use locks::redis::reaper;
 use locks::{ClientEvent, ClockReading, EndReason, GrantId, Key};
 use stores::{Token, Version};
 
@@ -41,6 +42,8 @@ pub enum WorkerTimer {
     StoreTimeout,
     /// The worker sends its next heartbeat.
     Heartbeat,
+    /// The worker tells Redis which jobs it runs.
+    ReportJobs,
 }
 
 /// Reaction of a worker to a lost lock or a rejected write.
@@ -108,6 +111,8 @@ pub struct WorkerConfig {
     pub shutdown: Rc<[Op]>,
     /// Sweepers that expect heartbeats, each with the interval.
     pub heartbeats: Vec<(ProcessId, Span)>,
+    /// Redis server in which a reaper looks for the worker's running jobs.
+    pub reports_jobs_to: Option<ProcessId>,
 }
 
 /// Event that a worker records in the trace.
@@ -361,7 +366,9 @@ impl Worker {
                 out.arm(Timer::Worker(WorkerTimer::Step), start.max(now.mono));
                 self.await_schedule(now, out);
                 self.send_heartbeats(now, out);
+                self.report_jobs(now, out);
             }
+            Input::Timer(Timer::Worker(WorkerTimer::ReportJobs)) => self.report_jobs(now, out),
             Input::Timer(Timer::Worker(WorkerTimer::Heartbeat)) => self.send_heartbeats(now, out),
             Input::Message { msg: Msg::Terminate, .. } => self.on_sigterm(now, out),
             Input::Timer(Timer::Worker(WorkerTimer::Step)) => self.on_step_timer(now, out),
@@ -394,6 +401,18 @@ impl Worker {
             out.send(*sweeper, Msg::Heartbeat);
         }
         out.arm(Timer::Worker(WorkerTimer::Heartbeat), now.mono + every);
+    }
+
+    /// Sends a heartbeat for each lock that the program relies on. A program that has ended runs no job.
+    fn report_jobs(&self, now: Now, out: &mut impl Outbox<SimTypes>) {
+        let Some(server) = self.config.reports_jobs_to else { return };
+        if self.is_over() {
+            return;
+        }
+        for client in self.clients.iter().filter(|client| client.grant().is_some()) {
+            out.send(server, locks::Msg::Reaper(reaper::Command::Heartbeat(client.lock().clone())));
+        }
+        out.arm(Timer::Worker(WorkerTimer::ReportJobs), now.mono + reaper::HEARTBEAT_EVERY);
     }
 
     fn sidecar_said(&mut self, said: &SidecarMsg, now: Now, out: &mut impl Outbox<SimTypes>) {

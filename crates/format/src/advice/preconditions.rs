@@ -78,6 +78,10 @@ impl RemedyKind {
             Self::LaterFailover => "After a real crash, nobody gets the lock for that long.",
             Self::StopOnLoss => "The holder writes until it learns of the loss.",
             Self::NoHealthCheck => "The lock of a host that is lost then lasts until its session expires.",
+            Self::NoReaper => {
+                "The lock of a dead job then lasts until it expires, or until an operator deletes it."
+            }
+            Self::ReapSooner => "A pause or an outage of a minute then costs a holder its lock more often.",
             Self::Expiry => {
                 "A holder that does not renew within that time then loses its lock while it works."
             }

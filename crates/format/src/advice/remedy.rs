@@ -265,6 +265,8 @@ catalogue! {
         "a read before a write is sent again", "read before sending a write again";
     NoHealthCheck Addition Any "health",
         "sessions without a health check", "turn off the session's health check";
+    NoReaper Addition Any "reaper",
+        "no reaper", "turn the reaper off";
     Checkpoints Addition Takeover "checkpoint",
         "lease checkpoints", "turn on lease checkpoints";
     IdempotencyKeys Protection Any "store",
@@ -308,6 +310,8 @@ catalogue! {
         "a sweeper that checks again after {duration}", "let the sweeper check again after {duration}";
     SweepSooner Duration Takeover "sweep",
         "a sweep every {duration}", "sweep every {duration}";
+    ReapSooner Duration Takeover "reaper",
+        "a run of the reaper every {duration}", "run the reaper every {duration}";
     WaitForLock Addition Any "wait",
         "workers that wait for the lock instead of skipping their turn",
         "wait for the lock instead of skipping the turn";

@@ -52,7 +52,7 @@ pub const WORKERS_MAX: usize = 32;
 pub const STORES_MAX: usize = 16;
 /// Maximum number of sweepers.
 pub const SWEEPERS_MAX: usize = 8;
-// Each worker can have a sidecar, and one more process makes the background writes.
+// Each worker can have a sidecar, and one more process makes the background writes or is the reaper.
 const _: () = assert!(
     NODES_MAX + 2 * WORKERS_MAX + STORES_MAX * (1 + JOURNAL_NODES_MAX) + SWEEPERS_MAX < kernel::MEMBERS_MAX
 );

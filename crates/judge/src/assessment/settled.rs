@@ -414,8 +414,8 @@ impl Assessor<'_> {
         let by_holder =
             lease.deadlines.iter().rfind(|last| matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal));
         let Some(deadline) = by_holder else {
-            // The lock lasts as long as its connection, or for ever.
-            return self.scenario.lock.never_expires()
+            // The lock lasts as long as its connection or its heartbeats, or for ever.
+            return (self.scenario.lock.never_expires() && self.scenario.lock.reaper().is_none())
                 || (!self.can_become_idle(belief.worker)
                     && !blocks().any(|block| {
                         matches!(

@@ -76,6 +76,9 @@ fn lock(lock: &Lock, found: &mut Vec<String>) {
     if lock.never_expires() {
         found.push("lock.ttl: locks without expiry are not supported".to_owned());
     }
+    if lock.reaper().is_some() {
+        found.push("lock.reaper: the reaper is not supported; use --set lock.reaper=false".to_owned());
+    }
     if lock.is_database() && lock.replicas().is_some() {
         found.push("lock.nodes: standbys are not supported; leave one server".to_owned());
     }

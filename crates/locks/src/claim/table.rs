@@ -195,7 +195,7 @@ impl ClaimTable {
     }
 
     /// Removes the claim of a lock for a client, if it `is_valid`.
-    fn release(
+    pub(crate) fn release(
         &mut self,
         lock: &Key,
         client: ProcessId,

@@ -199,6 +199,10 @@ impl Lock {
     pub fn delay(&self) -> Dur {
         Dur(self.timer(LockKey::LOCK_DELAY).unwrap_or_default())
     }
+    /// Returns the interval between the runs of a reaper, if there is one.
+    pub fn reaper(&self) -> Option<Span> {
+        self.timer(LockKey::REAPER_INTERVAL)
+    }
     pub fn expiry(&self) -> Expiry {
         self.mechanism().expiry
     }

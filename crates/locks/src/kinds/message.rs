@@ -38,6 +38,8 @@ pub enum Msg {
         /// Id that the client gave to the request.
         id: u64,
     },
+    /// To Redis: a heartbeat of a job, or a run of the reaper.
+    Reaper(crate::redis::reaper::Command),
 }
 
 /// Message between the servers of one service, without a replicated log.
@@ -99,7 +101,7 @@ impl Msg {
             Self::Etcd(msg) => msg.request_id(),
             Self::Request { id, .. } | Self::Reply { id, .. } | Self::WatchTriggered { id } => Some(*id),
             Self::WatchStarted { id } => Some(*id),
-            Self::Peer(_) | Self::Member(_) => None,
+            Self::Peer(_) | Self::Member(_) | Self::Reaper(_) => None,
         }
     }
 
@@ -128,7 +130,8 @@ impl Msg {
             Self::WatchStarted { .. }
             | Self::Request { .. }
             | Self::Reply { .. }
-            | Self::WatchTriggered { .. } => false,
+            | Self::WatchTriggered { .. }
+            | Self::Reaper(_) => false,
         }
     }
 

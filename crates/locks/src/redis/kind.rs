@@ -33,6 +33,13 @@ pub struct Settings {
     /// Data that survives a crash. Default: "none".
     #[serde(default)]
     pub persistence: Persistence,
+    /// Runs the reaper of sidekiq-unique-jobs on a host of its own. It deletes the lock of a worker that has sent
+    /// Redis no heartbeat for 60 s. Default: false; true with that `client`.
+    #[serde(default)]
+    pub reaper: bool,
+    /// Interval between the runs of the reaper. Default: "10m".
+    #[serde(default = "seconds::<600>")]
+    pub reaper_interval: Dur,
     /// Time that the disk needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
@@ -189,23 +196,27 @@ impl LockKind for Settings {
         }
     }
 
-    fn timer(&self, _: LockKey) -> Option<Span> {
-        None
+    fn timer(&self, key: LockKey) -> Option<Span> {
+        (key == LockKey::REAPER_INTERVAL && self.reaper).then_some(self.reaper_interval.0)
     }
 
     fn check(&self, check: &mut Check<'_>) {
         check.counter("initial_counter", self.initial_counter, 0);
+        check.interval("reaper_interval", self.reaper_interval);
     }
 
     fn risks(&self, _: Usage, all: &mut Risks) {
         self.claim.risks(reset!(claim = ClaimRule::Atomic), all);
         self.release.risks(reset!(release = RedisRelease::Atomic), all);
         self.persistence.risks(self.token, None, reset!(persistence = Persistence::Always), all);
+        risk!(all, self.reaper => reaper = false;
+            remedy(RemedyKind::NoReaper, "false").cause(Sign::Deleted, "the reaper takes a silent worker for dead"));
     }
 
     fn server(&self, _: Place<'_>) -> ServerConfig {
         let service =
             Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);
+        let service = Redis { jobs: self.reaper.then(Default::default), ..service };
         single(AnyService::Redis(service), self.persistence.durability())
     }
 

@@ -7,12 +7,13 @@
 //! Sources: `src/{t_string,expire,db}.c` of Redis 7; "Distributed Locks with Redis" (redis.io).
 
 mod kind;
+pub mod reaper;
 
 pub use kind::{Persistence, RedisRelease, RedisToken, Settings};
 
-use kernel::{Map, Mono, Now, Span, StartReason};
+use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
-use crate::claim::{ClaimTable, next_token};
+use crate::claim::{ClaimTable, Reply, next_token};
 use crate::kinds::{Describe, StateView};
 use crate::service::{AddHolder, Caller, HeldGrant, Service, ServiceOutput};
 use crate::{ClockKind, ClockReading, Key, Note, Token};
@@ -29,13 +30,15 @@ pub struct Redis {
     counted: Token,
     /// Clock by which keys expire.
     clock: ClockKind,
+    /// Running jobs, if a reaper looks for dead ones.
+    jobs: Option<reaper::Jobs>,
 }
 
 impl Redis {
     /// Creates an empty server. With `counts`, each lock has a counter that starts at `counted`.
     pub fn new(counts: bool, counted: Token) -> Self {
         let counters = counts.then(Map::new);
-        Self { keys: ClaimTable::default(), counters, counted, clock: ClockKind::Wall }
+        Self { keys: ClaimTable::default(), counters, counted, clock: ClockKind::Wall, jobs: None }
     }
 
     /// Returns the same server with another clock for its keys. Redis itself uses the wall clock.
@@ -83,7 +86,18 @@ impl Service for Redis {
         let mut token = || counters.as_mut().map(|counters| next_token(counters, lock, counted));
         let until = |ttl, _| now.plus(ttl);
         let reply = self.keys.answer((caller.client, request), taken, &until, &mut token, out);
+        if let (Reply::Granted { .. }, Some(jobs)) = (reply, &mut self.jobs) {
+            jobs.on_grant(lock, now);
+        }
         out.reply(caller, reply);
+    }
+
+    fn on_reaper(&mut self, from: ProcessId, command: &reaper::Command, now: Now, out: &mut ServiceOutput) {
+        self.expire(now, out);
+        let now = self.reading(now);
+        if let Some(jobs) = &mut self.jobs {
+            jobs.on_command((from, command), &mut self.keys, now, out);
+        }
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {

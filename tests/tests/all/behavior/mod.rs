@@ -16,6 +16,7 @@ mod presets;
 mod products;
 mod queue_servers;
 mod queues;
+mod reaper;
 mod regions;
 mod renewals;
 mod restarts;

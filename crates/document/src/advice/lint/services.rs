@@ -21,7 +21,8 @@ impl Linter<'_> {
             self.find(Rule::SlowDetection, &Path::lock(LockKey::TTL), text, &[]);
         }
         if self.scenario.lock.never_expires() {
-            let text = "If a worker crashes, nobody gets its lock until an operator deletes it.".to_owned();
+            let deleter = if self.scenario.lock.reaper().is_some() { "the reaper" } else { "an operator" };
+            let text = format!("If a worker crashes, nobody gets its lock until {deleter} deletes it.");
             self.find(Rule::SlowDetection, &Path::lock(LockKey::TTL), text, &[]);
         }
         let lock = &self.scenario.lock;

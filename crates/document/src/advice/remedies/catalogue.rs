@@ -10,7 +10,7 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         LongerDeadline | LongerLease | ShorterLease | ShorterDeadline | GrantedLease => durations::lease,
         RenewLonger | LongerIdleTimeout | Expiry | LimitRenewals => durations::limits,
         Keepalives | LongerHandover | ClockMargin | LongerLockDelay | ShorterLockDelay | LongerGrace
-        | LaterFailover | SoonerFailover | DriftAllowance => durations::lock,
+        | LaterFailover | SoonerFailover | DriftAllowance | ReapSooner => durations::lock,
         IdleTimeout | LongerRetention | LongerInProgress | LongerHeartbeatWait | HeartbeatSooner
         | SweeperGrace | SweeperRecheck | SweepSooner => durations::store,
         ForceUnlock => operations::force_unlock,
@@ -30,9 +30,8 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
         | ReconnectLonger | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence
         | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | KeepLatestExpiry
-        | StableIdentity | NoHealthCheck | CpSubsystem | KeepLog | SyncEachChange | MinReplicas => {
-            settings::risks
-        }
+        | StableIdentity | NoHealthCheck | NoReaper | CpSubsystem | KeepLog | SyncEachChange
+        | MinReplicas => settings::risks,
         TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
         OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
         | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease | GiveUpLater => settings::worker,

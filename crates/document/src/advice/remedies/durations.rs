@@ -251,6 +251,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::ClockMargin if lock.expiry().clock_margin().is_some() => &[LockKey::CLOCK_MARGIN],
         Kind::DriftAllowance => &[LockKey::DRIFT],
         Kind::LongerLockDelay | Kind::ShorterLockDelay => &[LockKey::LOCK_DELAY],
+        Kind::ReapSooner => &[LockKey::REAPER_INTERVAL],
         Kind::LongerGrace => &[LockKey::GRACE],
         Kind::LaterFailover | Kind::SoonerFailover => &[LockKey::DOWN_AFTER, LockKey::ELECTION_TIMEOUT],
         _ => return None,
@@ -267,7 +268,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             edits.longer(now, MINUTE)
         }
         Kind::LaterFailover => edits.longer(now, now.times(5)),
-        Kind::ShorterLockDelay | Kind::SoonerFailover => edits.shorter(now, SECOND),
+        Kind::ShorterLockDelay | Kind::SoonerFailover | Kind::ReapSooner => edits.shorter(now, SECOND),
         _ => edits.longer(now, most),
     }?;
     edits.lock(key, &text(new));

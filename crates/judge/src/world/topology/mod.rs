@@ -14,7 +14,7 @@ use kernel::{FaultId, HostId, HostSpec, Plan, ProcessId, ProcessSpec, Rate, SimT
 pub use self::faults::PlannedFault;
 pub(crate) use self::faults::plan_fault;
 pub use self::network::usual_delay;
-use actors::Actor;
+use actors::{Actor, Reaper};
 use document::anchor::Verb;
 use document::model::{Scenario, Shape, Step};
 
@@ -25,7 +25,7 @@ pub enum Group {
     Workers,
     Stores,
     Sweepers,
-    /// Other users of the lock service, and sidecars.
+    /// Other users of the lock service, such as a reaper, and sidecars.
     Others,
 }
 
@@ -117,6 +117,9 @@ impl Topology {
         let mut servers = self.group(Group::LockService);
         servers.next().filter(|_| servers.next().is_none()).map(|server| server.process)
     }
+    pub(crate) fn has_reaper(&self) -> bool {
+        self.process(REAPER).is_some()
+    }
     /// Returns the lock that protects a store.
     pub fn lock_of(&self, store: ProcessId) -> Option<&Rc<str>> {
         self.protects.iter().find(|(protected, _)| *protected == store).map(|(_, lock)| lock)
@@ -179,6 +182,8 @@ impl Topology {
 
 /// Name of the process that stands for other users of the lock service.
 pub const OTHER_USERS: &str = "other users";
+/// Name of the process that runs the reaper. The space keeps it apart from all names in documents.
+const REAPER: &str = "Sidekiq's reaper";
 
 /// Assigns process and host ids and creates the simulation plan. The scenario must be valid.
 pub fn plan(scenario: &Scenario) -> (Topology, Plan<Actor>) {
@@ -204,6 +209,14 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
             Group::LockService => (service.server(member.process), scenario.lock.disk_latency().0),
             Group::Others if topology.lock_owner(member.process) != member.process => {
                 (workers::sidecar(scenario, &topology, member.process), Span::ZERO)
+            }
+            Group::Others
+                if let Some((every, server)) = scenario.lock.reaper().zip(topology.only_server()) =>
+            {
+                // A real reaper can run at any time. A search finds its damage only if it runs during the first job.
+                let start = scenario.worker.iter().map(|worker| worker.start.unwrap_or_default().0).min();
+                let first = start.unwrap_or_default() + locks::redis::reaper::AGE_MIN + Span::from_secs(1);
+                (Actor::Reaper(Reaper { server, first, every }), Span::ZERO)
             }
             Group::Others => (service.background_writer(member.process), Span::ZERO),
             Group::Workers => (workers::worker(scenario, &topology, member), Span::ZERO),
@@ -269,6 +282,9 @@ fn add_processes(scenario: &Scenario) -> Topology {
     }
     if !scenario.lock.background_writes().is_empty() {
         topology.add(OTHER_USERS, None, Group::Others);
+    }
+    if scenario.lock.reaper().is_some() {
+        topology.add(REAPER, None, Group::Others);
     }
     for worker in &scenario.worker {
         if let (Some(name), Some(process)) = (&worker.sidecar, topology.process(&worker.name)) {

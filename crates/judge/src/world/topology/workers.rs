@@ -156,6 +156,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
+        reports_jobs_to: scenario.lock.reaper().and(topology.only_server()),
     };
     Actor::Worker(Worker::new(Rc::new(config)))
 }

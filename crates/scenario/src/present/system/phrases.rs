@@ -4,6 +4,7 @@ use actors::types::{Msg, SimTypes};
 use document::text::possessive;
 use explain::words::events::Tone;
 use kernel::{InputKind, Record, RecordKind, TraceText as _};
+use locks::redis::reaper;
 use locks::replicated::{MemberMsg, PackedMsg};
 use locks::{Logged, Peer, RequestPurpose, copies, etcd, regions};
 use raft::Message;
@@ -63,7 +64,7 @@ pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
             matches!(msg, Message::Heartbeat { .. } | Message::HeartbeatAnswer { .. })
         }
         (Msg::Lock(locks::Msg::Member(msg)), _) => !matches!(msg, PackedMsg::Other(_)),
-        _ => matches!(msg, Msg::Heartbeat),
+        _ => matches!(msg, Msg::Heartbeat | Msg::Lock(locks::Msg::Reaper(reaper::Command::Heartbeat(_)))),
     }
 }
 
@@ -149,7 +150,8 @@ fn of_lock(run: &Run, record: &Record<SimTypes>, msg: &locks::Msg) -> Phrase {
             MemberMsg::Forward { client, request, .. } => forward(*client, request.name()),
             MemberMsg::ForwardReply { client, msg } => back(*client, &of_lock(run, record, msg).name),
         },
-        locks::Msg::Peer(_) if is_heartbeat(run, record) => heartbeat(from),
+        locks::Msg::Peer(_) | locks::Msg::Reaper(_) if is_heartbeat(run, record) => heartbeat(from),
+        locks::Msg::Reaper(command) => sends(from, command.word(), ""),
         locks::Msg::Peer(peer) => of_peer(from, peer),
         locks::Msg::Request { request: asked, .. } => request(asked),
         locks::Msg::Reply { reply: answer, .. } => reply(from, answer.name()),

@@ -35,7 +35,11 @@ pub(crate) fn process_view(world: &World<Actor>, member: &Member, topology: &Top
         }
         (
             Health::Down,
-            Actor::Worker(_) | Actor::Sweeper(_) | Actor::Sidecar(_) | Actor::BackgroundWriter(_),
+            Actor::Worker(_)
+            | Actor::Sweeper(_)
+            | Actor::Reaper(_)
+            | Actor::Sidecar(_)
+            | Actor::BackgroundWriter(_),
         ) => {
             lines.add("state", "lost: nothing is on disk".into());
         }
@@ -127,6 +131,7 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
                 lines.add("orphans", "none".into());
             }
         }
+        Actor::Reaper(reaper) => lines.add("runs every", reaper.every.to_string()),
         Actor::Sidecar(sidecar) => {
             for client in sidecar.clients() {
                 lines.add("lock client", format!("{}: {}", client.lock(), client.doing()));

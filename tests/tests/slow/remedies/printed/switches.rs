@@ -41,6 +41,7 @@ const EFFECTS: &[(&str, Keys)] = &[
     (".sessionTimeoutMs(40000)", &[("lock.ttl", "40s")]),
     ("consul:\n  checks: []", &[("lock.health_check", "false")]),
     ("\"Checks\": [],", &[("lock.health_check", "false")]),
+    ("config.reaper = :none", &[("lock.reaper", "false")]),
     ("--pre-vote=true", &[("lock.pre_vote", "true")]),
     (
         "etcdutl snapshot restore snapshot.db --bump-revision 1000000000 --mark-compacted",
