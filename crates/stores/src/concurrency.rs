@@ -17,8 +17,12 @@ pub enum Concurrency {
         /// limit.
         idle: Option<Span>,
     },
-    /// A request uses the fence item for this time. Requests that arrive meanwhile must be retried.
-    Exclusive(Span),
+    /// A request uses the fence item for some time. Requests that arrive meanwhile are cancelled.
+    Exclusive {
+        takes: Span,
+        /// True if the sender repeats a cancelled request.
+        is_retried: bool,
+    },
     /// A request takes this time. If another request changes the row meanwhile, this one must be
     /// retried.
     Upload(Span),

@@ -4,14 +4,15 @@
 //! A transaction has at most 100 actions, so a larger write needs several transactions, one after
 //! the other. If another worker raises the fence between them, the remaining ones are rejected, and
 //! the items already written stay. If two transactions use one item at the same time, DynamoDB
-//! cancels one of them, and its client retries.
+//! cancels one of them, and no SDK repeats it.
 
+use format::advice::{RemedyKind, Sign};
 use format::check::Check;
 use format::{Dur, StoreKey, sample};
 use kernel::Span;
 
 use crate::properties::CLAIMED_ROW;
-use crate::risks::{self, Risks};
+use crate::risks::{self, Risks, risk};
 use crate::settings::KindSettings;
 use crate::{
     Admission, CheckWords, Concurrency, Durations, Equal, FencedRow, Guard, Item, Key, Kind, Op, Properties,
@@ -32,6 +33,10 @@ pub(crate) struct Settings {
     /// Condition of a put. Default: "overwrite".
     #[serde(default)]
     put_condition: Option<PutCondition>,
+    /// Repeats a request that a conflict has cancelled, as only the worker's own code can. Default: false, the worker
+    /// treats the exception like any rejected write.
+    #[serde(default)]
+    retry_conflicts: Option<bool>,
 }
 
 /// Condition of a put.
@@ -56,6 +61,7 @@ impl KindSettings for Settings {
             fence: FencedRow { equal: self.equal_token.unwrap_or_default(), ttl: None },
             if_absent: self.put_condition == Some(PutCondition::IfAbsent),
             transaction: self.transaction_time.map_or(TRANSACTION_TIME, |time| time.0),
+            retries_conflicts: self.retry_conflicts == Some(true),
         })
     }
     fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
@@ -72,11 +78,17 @@ impl KindSettings for Settings {
     }
     fn risks(&self, name: &str, all: &mut Risks) {
         risks::equal_token(name, self.equal_token, all);
+        if self.retry_conflicts != Some(true) {
+            all.push_mut(risk!(StoreKey::RETRY_CONFLICTS))
+                .remedy(RemedyKind::RetryConflicts, "true")
+                .cause(Sign::ValidRejected, "cancels a conflicting request, which no SDK repeats");
+        }
     }
     fn reset(&mut self, key: StoreKey) {
         match key {
             StoreKey::EQUAL_TOKEN => self.equal_token = None,
             StoreKey::TRANSACTION_TIME => self.transaction_time = None,
+            StoreKey::RETRY_CONFLICTS => self.retry_conflicts = Some(true),
             _ => {}
         }
     }
@@ -108,6 +120,8 @@ pub struct Dynamodb {
     pub if_absent: bool,
     /// Duration of a transaction.
     pub transaction: Span,
+    /// If true, workers repeat a request that a conflict has cancelled.
+    pub retries_conflicts: bool,
 }
 
 impl Dynamodb {
@@ -138,7 +152,7 @@ impl Guard for Dynamodb {
         }
     }
     fn concurrency(&self) -> Option<Concurrency> {
-        Some(Concurrency::Exclusive(self.transaction))
+        Some(Concurrency::Exclusive { takes: self.transaction, is_retried: self.retries_conflicts })
     }
     fn batch_limit(&self) -> Option<u32> {
         Some(Self::PUTS_MAX)

@@ -6,7 +6,7 @@ use crate::api::NO_TOKEN;
 use crate::s3_manifest::Etag;
 use crate::{Token, Version};
 
-/// Reason for which a store rejected a request. A retry of the same request cannot succeed.
+/// Reason for which a store rejected a request. The client library does not retry it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]
 pub enum Rejection {
     /// The token is below the fence, or equal to it in a store that also rejects equal tokens.
@@ -91,6 +91,8 @@ pub enum Rejection {
     /// The producer's transaction was aborted because another producer took over the transactional
     /// ID.
     Aborted,
+    /// Another transaction uses the fence item, and the worker does not repeat its request.
+    Conflict,
 }
 
 impl Rejection {
@@ -154,6 +156,7 @@ impl fmt::Display for Rejection {
             Self::OutOfSync { txid, tail } => {
                 write!(f, "entry {txid} does not follow {tail}, the node's last entry")
             }
+            Self::Conflict => RetryReason::Transaction.fmt(f),
             Self::NoEpoch => f.write_str("the writer has no epoch"),
             Self::Reserved => f.write_str("another address has reserved the disk (reservation conflict)"),
             Self::Aborted => {

@@ -181,8 +181,13 @@ impl Store {
             Concurrency::CheckThenWrite(_) => self.complete(&self.check(request), now.wall, out),
             Concurrency::Session { idle } => self.statement(request, idle, now, out),
             Concurrency::RowLock(_) if !self.in_progress.is_empty() => self.waiting.push_back(request),
-            Concurrency::Exclusive(_) if !self.in_progress.is_empty() => {
-                self.ask_to_retry(request, RetryReason::Transaction, out)
+            Concurrency::Exclusive { is_retried, .. } if !self.in_progress.is_empty() => {
+                // A sweeper has its own retry: the next sweep.
+                if is_retried || matches!(request.op, Op::Requeue(_)) {
+                    self.ask_to_retry(request, RetryReason::Transaction, out);
+                } else {
+                    self.reject(&self.check(request), Rejection::Conflict, out);
+                }
             }
             Concurrency::Transaction(_)
                 if matches!(request.op, Op::Raise(_)) && !self.in_progress.is_empty() =>
@@ -194,7 +199,9 @@ impl Store {
             Concurrency::Upload(_) if matches!(request.op, Op::Requeue(_)) => {
                 self.complete(&self.check(request), now.wall, out);
             }
-            Concurrency::RowLock(span) | Concurrency::Exclusive(span) | Concurrency::Upload(span) => {
+            Concurrency::RowLock(span)
+            | Concurrency::Exclusive { takes: span, .. }
+            | Concurrency::Upload(span) => {
                 self.start_timed(request, span, now, out);
             }
             Concurrency::Call(span) | Concurrency::Transaction(span) => {

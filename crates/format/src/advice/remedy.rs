@@ -203,6 +203,8 @@ catalogue! {
         "a stored last timestamp at {stores}", "store the last timestamp at {stores}";
     VerifyTransactions Correction Any "check",
         "verified transactions at {stores}", "verify transactions at {stores}";
+    RetryConflicts Correction Any "conflict",
+        "a retry after a TransactionConflict at {stores}", "retry after a TransactionConflict at {stores}";
     ClaimFirst Correction Any "progress",
         "workers that claim the store before they read", "claim the store before reading";
     ClaimAtStart Correction Any "progress",

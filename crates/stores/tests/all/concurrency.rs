@@ -115,7 +115,7 @@ fn a_row_lock_makes_a_late_write_wait_and_then_see_the_new_fence() {
 
 #[test]
 fn two_transactions_that_use_the_fence_item_at_once_conflict() {
-    let kind = Dynamodb { transaction: Span::from_millis(5), ..Dynamodb::default() };
+    let kind = Dynamodb { transaction: Span::from_millis(5), retries_conflicts: true, ..Dynamodb::default() };
     let mut harness = Harness::new(Kind::Dynamodb(kind));
     harness.ask(0, A, write(7, 0, 0));
     harness.ask(3, B, raise(12));

@@ -4,6 +4,7 @@ mod clients;
 mod connections;
 mod consul_lock;
 mod defaults;
+mod dynamodb;
 mod expiry;
 mod fixed;
 mod health_check;

@@ -28,6 +28,9 @@ impl Draw {
             }
         };
         self.pair("kind", format!("\"{kind}\""));
+        if kind == "dynamodb" && (self.kind == Kind::Protected || self.once_in(2)) {
+            self.pair("retry_conflicts", "true");
+        }
         if self.once_in(3) {
             let disk = self.ms(0, 20);
             self.pair("disk_latency", disk);

@@ -80,7 +80,8 @@ keys! {
         IDEMPOTENCY_RETENTION "idempotency.retention", IDLE_TIMEOUT "idle_timeout",
         KEEP_LAST_TIMESTAMP "keep_last_timestamp", KIND "kind", LOCK "lock", NAME "name", NODES "nodes",
         NONCE "nonce", PARTITIONS "partitions", PUT_CONDITION "put_condition",
-        RESPONSE_DELAY "response_delay", TRANSACTION_TIME "transaction_time", UPLOAD_TIME "upload_time",
+        RESPONSE_DELAY "response_delay", RETRY_CONFLICTS "retry_conflicts",
+        TRANSACTION_TIME "transaction_time", UPLOAD_TIME "upload_time",
         VERIFY_TRANSACTIONS "verify_transactions",
     }
     /// A key of a worker.
