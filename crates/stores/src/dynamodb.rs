@@ -37,6 +37,12 @@ pub(crate) struct Settings {
     /// treats the exception like any rejected write.
     #[serde(default)]
     retry_conflicts: Option<bool>,
+    /// Makes each read return the latest write (`ConsistentRead`). Default: false.
+    #[serde(default)]
+    consistent_read: Option<bool>,
+    /// Time for which an eventually consistent read misses a write. Default: "100ms", an assumption. At most "1h".
+    #[serde(default)]
+    read_lag: Option<Dur>,
 }
 
 /// Condition of a put.
@@ -53,6 +59,19 @@ enum PutCondition {
 /// Default duration of a transaction.
 const TRANSACTION_TIME: Span = Span::from_millis(5);
 
+/// Default lag of a read. DynamoDB documents none.
+const READ_LAG: Span = Span::from_millis(100);
+
+impl Settings {
+    fn read_lag(&self) -> Span {
+        if self.consistent_read == Some(true) {
+            Span::ZERO
+        } else {
+            self.read_lag.map_or(READ_LAG, |lag| lag.0)
+        }
+    }
+}
+
 impl KindSettings for Settings {
     const ABOUT: &'static str = "DynamoDB items. Each transaction of at most 100 actions checks the fence.";
 
@@ -62,6 +81,7 @@ impl KindSettings for Settings {
             if_absent: self.put_condition == Some(PutCondition::IfAbsent),
             transaction: self.transaction_time.map_or(TRANSACTION_TIME, |time| time.0),
             retries_conflicts: self.retry_conflicts == Some(true),
+            read_lag: self.read_lag(),
         })
     }
     fn sample(&self, _lock: SampleLock) -> Option<StoreSample> {
@@ -75,6 +95,7 @@ impl KindSettings for Settings {
     }
     fn check(&self, check: &mut Check<'_>) {
         check.delay("transaction_time", self.transaction_time);
+        check.delay("read_lag", self.read_lag);
     }
     fn risks(&self, name: &str, all: &mut Risks) {
         risks::equal_token(name, self.equal_token, all);
@@ -83,12 +104,18 @@ impl KindSettings for Settings {
                 .remedy(RemedyKind::RetryConflicts, "true")
                 .cause(Sign::ValidRejected, "cancels a conflicting request, which no SDK repeats");
         }
+        if self.read_lag() > Span::ZERO {
+            all.push_mut(risk!(StoreKey::CONSISTENT_READ))
+                .remedy(RemedyKind::ConsistentRead, "true")
+                .cause(Sign::Never, "answers reads from a copy that lags");
+        }
     }
     fn reset(&mut self, key: StoreKey) {
         match key {
             StoreKey::EQUAL_TOKEN => self.equal_token = None,
             StoreKey::TRANSACTION_TIME => self.transaction_time = None,
             StoreKey::RETRY_CONFLICTS => self.retry_conflicts = Some(true),
+            StoreKey::CONSISTENT_READ => self.consistent_read = Some(true),
             _ => {}
         }
     }
@@ -122,6 +149,8 @@ pub struct Dynamodb {
     pub transaction: Span,
     /// If true, workers repeat a request that a conflict has cancelled.
     pub retries_conflicts: bool,
+    /// Time for which a read misses a write.
+    pub read_lag: Span,
 }
 
 impl Dynamodb {
@@ -153,6 +182,9 @@ impl Guard for Dynamodb {
     }
     fn concurrency(&self) -> Option<Concurrency> {
         Some(Concurrency::Exclusive { takes: self.transaction, is_retried: self.retries_conflicts })
+    }
+    fn read_lag(&self) -> Span {
+        self.read_lag
     }
     fn batch_limit(&self) -> Option<u32> {
         Some(Self::PUTS_MAX)

@@ -1,5 +1,7 @@
 //! The check that each kind of store performs before it accepts a write.
 
+use kernel::Span;
+
 use crate::{Concurrency, Item, Op, Properties, Put, Rejection, RetryReason, StoreState, Token, Version};
 
 /// Decision of a guard about a write.
@@ -66,6 +68,11 @@ pub trait Guard {
     /// when it stops.
     fn is_bound_to_connection(&self) -> bool {
         matches!(self.concurrency(), Some(Concurrency::Session { .. }))
+    }
+
+    /// Returns the time after which a write reaches the copy that answers reads.
+    fn read_lag(&self) -> Span {
+        Span::ZERO
     }
 
     /// Returns the maximum number of effects in one request; `None` means no limit.

@@ -45,6 +45,8 @@ pub struct Store {
     /// Requests that wait for the row lock.
     waiting: VecDeque<Request>,
     transactions: Transactions,
+    /// Earlier rows, each with the time until which the copy that answers reads has it.
+    lagging: VecDeque<(Row, Mono)>,
     /// True if an operator has turned the fence off.
     is_fence_off: bool,
     /// True if the store has run before.
@@ -64,6 +66,7 @@ impl Store {
             in_progress: VecDeque::new(),
             waiting: VecDeque::new(),
             transactions: Transactions::default(),
+            lagging: VecDeque::new(),
             is_fence_off: false,
             is_restart: false,
         }
@@ -99,6 +102,8 @@ impl Store {
     /// expires entries. No decision depends on either clock.
     pub fn on(&mut self, input: Input<'_, StoreTypes>, now: Now, out: &mut impl Outbox<StoreTypes>) {
         self.state.expire(now.wall);
+        while self.lagging.pop_front_if(|(_, until)| *until <= now.mono).is_some() {}
+        let before = self.state.row;
         match input {
             Input::Boot => {
                 if let Some(put) = self.kind.guard().on_restart(&self.state).filter(|_| self.is_restart) {
@@ -116,6 +121,10 @@ impl Store {
             // A store sends no requests, and a reply that cannot be delivered needs no further
             // action.
             Input::Message { msg: Msg::Reply { .. } | Msg::Journal(_), .. } | Input::Refused { .. } => {}
+        }
+        let lag = self.kind.guard().read_lag();
+        if self.state.row != before && lag > Span::ZERO {
+            self.lagging.push_back((before, now.mono + lag));
         }
     }
 
@@ -144,19 +153,24 @@ impl Store {
     fn on_request(&mut self, request: Request, now: Now, out: &mut impl Outbox<StoreTypes>) {
         match request.op {
             Op::Read => {
-                let row = self.transactions.row_for(request.from).unwrap_or(self.state.row);
+                let row = self.transactions.row_for(request.from).unwrap_or(self.readable_row());
                 self.answer_read(request, Answer::Row(row), out);
             }
-            Op::Scan => self.answer_read(request, Answer::Index(self.state.row.claim()), out),
+            Op::Scan => self.answer_read(request, Answer::Index(self.readable_row().claim()), out),
             _ => {
                 self.begin(request, now, out);
             }
         }
     }
 
+    /// Returns the row of the copy that answers reads.
+    fn readable_row(&self) -> Row {
+        self.lagging.front().map_or(self.state.row, |(row, _)| *row)
+    }
+
     fn answer_read(&self, request: Request, answer: Answer, out: &mut impl Outbox<StoreTypes>) {
         let Request { from: to, id, op } = request;
-        out.note(Note::Answered { to, id, version: self.state.row.version });
+        out.note(Note::Answered { to, id, version: self.readable_row().version });
         self.reply(request, self.kind.guard().version(&self.state, op), answer, out);
     }
 

@@ -205,6 +205,8 @@ catalogue! {
         "verified transactions at {stores}", "verify transactions at {stores}";
     RetryConflicts Correction Any "conflict",
         "a retry after a TransactionConflict at {stores}", "retry after a TransactionConflict at {stores}";
+    ConsistentRead Correction Any "reads",
+        "reads with ConsistentRead at {stores}", "read with ConsistentRead at {stores}";
     ClaimFirst Correction Any "progress",
         "workers that claim the store before they read", "claim the store before reading";
     ClaimAtStart Correction Any "progress",

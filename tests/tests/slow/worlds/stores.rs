@@ -30,6 +30,7 @@ impl Draw {
         self.pair("kind", format!("\"{kind}\""));
         if kind == "dynamodb" && (self.kind == Kind::Protected || self.once_in(2)) {
             self.pair("retry_conflicts", "true");
+            self.pair("consistent_read", "true");
         }
         if self.once_in(3) {
             let disk = self.ms(0, 20);

@@ -30,8 +30,8 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
         | ReconnectLonger | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence
         | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | RetryConflicts
-        | KeepLatestExpiry | StableIdentity | NoHealthCheck | NoReaper | CpSubsystem | KeepLog
-        | SyncEachChange | MinReplicas => settings::risks,
+        | ConsistentRead | KeepLatestExpiry | StableIdentity | NoHealthCheck | NoReaper | CpSubsystem
+        | KeepLog | SyncEachChange | MinReplicas => settings::risks,
         TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
         OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
         | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease | GiveUpLater => settings::worker,

@@ -73,7 +73,8 @@ keys! {
     }
     /// A key of some kind of store.
     StoreKey of Store {
-        CHECK_GAP "check_gap", CLAIM "claim", DISK_LATENCY "disk_latency", EFFECT "effect",
+        CHECK_GAP "check_gap", CLAIM "claim", CONSISTENT_READ "consistent_read",
+        DISK_LATENCY "disk_latency", EFFECT "effect",
         EFFECT_ITEM "effect.item", EFFECT_NOUN "effect.noun", EFFECT_VERB "effect.verb",
         EQUAL_TOKEN "equal_token", FENCE_TTL "fence_ttl", HOST "host", IDEMPOTENCY "idempotency",
         IDEMPOTENCY_IN_PROGRESS_TIMEOUT "idempotency.in_progress_timeout",
