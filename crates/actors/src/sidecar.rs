@@ -10,6 +10,7 @@ use locks::{ClientEvent, ClockReading, GrantId, Key, Token};
 
 use crate::clients::{ForClient, client_of, first_request, for_client};
 use crate::types::{Msg, SimTypes, Timer};
+use crate::worker::watchdog::is_renewal;
 
 /// Message between a worker and its sidecar.
 #[derive(Clone, Debug, kernel::TraceText)]
@@ -34,6 +35,8 @@ pub enum SidecarMsg {
     },
     /// The sidecar has restarted. It holds no locks and has lost all requests.
     Restarted,
+    /// The sidecar feeds the watchdog, after a grant or a renewal.
+    Renewed,
 }
 
 /// Request of a worker to its sidecar.
@@ -95,6 +98,7 @@ pub struct SidecarConfig {
     pub worker: ProcessId,
     /// Lock clients, one for each lock of the worker.
     pub clients: Vec<Rc<locks::ClientConfig>>,
+    pub feeds_watchdog: bool,
 }
 
 /// Acquires and renews the locks of a worker.
@@ -194,8 +198,12 @@ impl Sidecar {
         now: Now,
         out: &mut impl Outbox<SimTypes>,
     ) {
-        let (Some(client), Some(input)) = (self.clients.get_mut(index), for_client(input)) else { return };
-        client.on(input, now, &mut ForClient { index: index as u8, out });
+        let (Some(client), Some(own)) = (self.clients.get_mut(index), for_client(input)) else { return };
+        let stop = client.stop();
+        client.on(own, now, &mut ForClient { index: index as u8, out });
+        if self.config.feeds_watchdog && is_renewal(input, stop, client.stop()) {
+            out.send(self.config.worker, SidecarMsg::Renewed);
+        }
         self.flush(index, out);
     }
 

@@ -11,6 +11,7 @@ mod second_acquire;
 mod starts;
 mod store_requests;
 mod task;
+pub(crate) mod watchdog;
 
 use std::rc::Rc;
 
@@ -44,6 +45,8 @@ pub enum WorkerTimer {
     Heartbeat,
     /// The worker tells Redis which jobs it runs.
     ReportJobs,
+    /// The watchdog runs out.
+    Watchdog,
 }
 
 /// Reaction of a worker to a lost lock or a rejected write.
@@ -97,6 +100,8 @@ pub struct WorkerConfig {
     pub second_acquire: SecondAcquire,
     /// Sidecar that runs the lock clients; `None` if they run in the worker's process.
     pub sidecar: Option<ProcessId>,
+    /// Time without a renewal after which a watchdog ends the work.
+    pub watchdog: Option<Span>,
     /// Stores, each with the index of the client whose lock protects the store.
     pub protected_by: Vec<(ProcessId, usize)>,
     /// All stores, with their kinds. The kind determines the client library.
@@ -186,6 +191,8 @@ pub enum StopReason {
     Prefetched,
     /// The worker asked for a lock that it held, and its client refused that.
     AlreadyHeld,
+    /// No renewal has fed the watchdog in time.
+    Watchdog,
 }
 
 impl WorkerNote {
@@ -253,6 +260,7 @@ pub struct Worker {
     journals: Vec<(ProcessId, stores::journal::Client)>,
     waiting: Waiting,
     starts: Starts,
+    watchdog_due: Option<Mono>,
     /// Number of steps since the last input.
     steps_in_turn: u32,
     /// Number of nested calls of `run`.
@@ -287,6 +295,7 @@ impl Worker {
             journals: journals(&config, 0),
             waiting: Waiting::Start,
             starts: Starts::default(),
+            watchdog_due: None,
             steps_in_turn: 0,
             nested: 0,
             next_id: 0,
@@ -360,7 +369,12 @@ impl Worker {
 
     pub(crate) fn on(&mut self, input: Input<'_, SimTypes>, now: Now, out: &mut impl Outbox<SimTypes>) {
         self.steps_in_turn = 0;
+        // The reset precedes all that a process has left to do. Only a sidecar can have fed the watchdog meanwhile.
+        if self.config.sidecar.is_none() {
+            self.check_watchdog(now, out);
+        }
         match input {
+            Input::Timer(Timer::Worker(WorkerTimer::Watchdog)) => self.check_watchdog(now, out),
             Input::Boot => {
                 let start = Mono::default() + self.config.start;
                 out.arm(Timer::Worker(WorkerTimer::Step), start.max(now.mono));
@@ -432,6 +446,7 @@ impl Worker {
                 }
                 (0..self.clients.len()).for_each(|index| self.handle_client_events(index, now, out));
             }
+            SidecarMsg::Renewed => self.feed_watchdog(now, out),
             SidecarMsg::Request { .. } => {}
         }
     }
@@ -444,7 +459,11 @@ impl Worker {
         out: &mut impl Outbox<SimTypes>,
     ) {
         let Some(client) = self.clients.get_mut(index) else { return };
+        let stop = client.stop();
         client.on(index as u8, input, now, out);
+        if watchdog::is_renewal(input, stop, client.stop()) {
+            self.feed_watchdog(now, out);
+        }
         self.handle_client_events(index, now, out);
     }
 

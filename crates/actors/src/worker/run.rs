@@ -380,6 +380,7 @@ impl Worker {
                 | StopReason::Taken
                 | StopReason::Prefetched
                 | StopReason::AlreadyHeld
+                | StopReason::Watchdog
                 | StopReason::Gone(_) => {
                     self.effects_written = 0;
                     self.done_with_step(now, out);

@@ -114,6 +114,13 @@ impl<'a> Client<'a> {
         Some(self.gives_up_after()? + self.check_delay() + self.release_wait() + self.shutdown_after_loss())
     }
 
+    /// Returns the time without a renewal after which the watchdog fires. Patroni does without one that would fire between
+    /// two renewals (`watchdog/base.py`).
+    pub fn watchdog_timeout(&self) -> Option<Span> {
+        let timeout = self.requested.saturating_sub(PatroniTimeouts::WATCHDOG_MARGIN);
+        (self.worker.watchdog == Some(true) && timeout > self.every).then_some(timeout)
+    }
+
     /// Returns the shortest lease that the library accepts with its other settings (`patroni/config.py`).
     pub(crate) fn ttl_min(&self) -> Span {
         let of_patroni =

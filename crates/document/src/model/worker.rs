@@ -49,6 +49,10 @@ pub struct Worker {
     /// locks itself.
     #[serde(default)]
     pub sidecar: Option<String>,
+    /// Ends the work under a lock 5 s before the lease would expire, unless a renewal has succeeded since, as Patroni's
+    /// watchdog does. It also acts while the worker or its sidecar hangs. Default: false.
+    #[serde(default)]
+    pub watchdog: Option<bool>,
     /// Client library whose behavior the worker has. Keys that the worker sets itself take precedence.
     /// Default: a library that gives up the lock in time.
     #[serde(default)]

@@ -34,6 +34,7 @@ const fn worker_reason(why: StopReason) -> &'static str {
             EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy | EndReason::Abandoned,
         ) => "it gave up the lock",
         StopReason::Rejected(_) => "its write was rejected",
+        StopReason::Watchdog => "its watchdog has reset the host",
         StopReason::StopTime => "its stop time had passed when it checked",
     }
 }

@@ -52,6 +52,9 @@ impl RemedyKind {
                 "It needs at least three members and a restart of the cluster. Since Hazelcast 5.5, only the Enterprise Edition has it."
             }
             Self::KeepLog => "Only the Enterprise Edition of Hazelcast has CP Subsystem Persistence.",
+            Self::Watchdog => {
+                "Each host needs a /dev/watchdog that Patroni may write to, as after `modprobe softdog`."
+            }
             Self::StopOnLoss | Self::StopAtOnce => "The work must be safe to interrupt.",
             Self::CountFromRequest | Self::CheckBeforeWrite => {
                 "If the library does not tell when the lease ends, your program must keep that time itself."

@@ -213,6 +213,8 @@ catalogue! {
         "workers that claim the store before they work", "claim the store before working";
     ReadProgress Correction Any "progress",
         "workers that read what is done before they write", "read what is done before writing";
+    Watchdog Addition Exclusion "watchdog",
+        "a watchdog that resets the host before the lease ends", "let a watchdog reset the host before the lease ends";
     NoSidecar Correction Any "sidecar",
         "renewals by the worker itself, without a sidecar", "renew in the worker, not in a sidecar";
     TrustLease Correction Exclusion "heartbeat",

@@ -209,6 +209,7 @@ impl Writer<'_> {
             StopReason::Taken => "taken",
             StopReason::Prefetched => "prefetched",
             StopReason::AlreadyHeld => "already-held",
+            StopReason::Watchdog => "watchdog",
             StopReason::Gone(Removal::Acknowledged) => "acknowledged",
             StopReason::Gone(Removal::DeadLettered) => "dead-lettered",
         };
@@ -410,6 +411,7 @@ impl<'l> Values<'_, 'l> {
             "taken" => StopReason::Taken,
             "prefetched" => StopReason::Prefetched,
             "already-held" => StopReason::AlreadyHeld,
+            "watchdog" => StopReason::Watchdog,
             "acknowledged" => StopReason::Gone(Removal::Acknowledged),
             "dead-lettered" => StopReason::Gone(Removal::DeadLettered),
             word => {

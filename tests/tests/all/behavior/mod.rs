@@ -27,6 +27,7 @@ mod sentinels;
 mod shutdowns;
 mod standbys;
 mod unstated_standby;
+mod supervised_work;
 mod zookeeper;
 
 use document::Document;

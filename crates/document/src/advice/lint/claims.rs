@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
+use crate::model::Client;
 use crate::text::length;
 use format::base::{Owner, Path, SweeperKey, WorkerKey};
 
@@ -12,9 +13,12 @@ impl Linter<'_> {
         for worker in &scenario.worker {
             if let Some(sidecar) = &worker.sidecar {
                 let name = &worker.name;
-                let text = format!(
-                    "{sidecar} renews the lease of {name} even if {name} hangs, so nobody takes over. If {sidecar} hangs, {name} works on without a lease."
+                let mut text = format!(
+                    "{sidecar} renews the lease of {name} even if {name} hangs, so nobody takes over."
                 );
+                if Client::of(scenario, worker).watchdog_timeout().is_none() {
+                    text += &format!(" If {sidecar} hangs, {name} works on without a lease.");
+                }
                 self.find(Rule::RenewedBySidecar, &Path::worker(name, WorkerKey::SIDECAR), text, &[]);
             }
         }

@@ -28,7 +28,7 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | SessionPooler | TransactionScope | Persistence | ReleaseLostClaim | MonotonicLease
         | MonotonicSchedule | CountSuspension | CountFromRequest | NonBlocking | KeepRenewing
         | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
-        | ReconnectLonger | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence
+        | ReconnectLonger | StopAtOnce | Watchdog | StopOnRejection | SendToken | AtomicWrite | KeepFence
         | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | RetryConflicts
         | ConsistentRead | KeepLatestExpiry | StableIdentity | NoHealthCheck | NoReaper | CpSubsystem
         | KeepLog | SyncEachChange | MinReplicas => settings::risks,

@@ -197,6 +197,9 @@ fn stopping(client: &Client<'_>, all: &mut Risks) {
             .remedy(Remedy::StopAtOnce, "false")
             .cause(Sign::Unaware, "works until its attempt to release the lock has ended");
     }
+    if worker.watchdog != Some(true) && client.named_remedy(Remedy::Watchdog).is_some() {
+        add(all, WorkerKey::WATCHDOG, |worker| worker.watchdog = Some(true)).remedy(Remedy::Watchdog, "true");
+    }
     if client.hides_loss() {
         add(all, WorkerKey::RENEW_ON_LOSS, |worker| renew(worker).on_loss = None)
             .remedy(Remedy::StopOnLoss, "report")

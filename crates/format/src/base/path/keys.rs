@@ -108,7 +108,7 @@ keys! {
         RESTART_BACKOFF "restart.backoff", RESTART_DELAY "restart.delay",
         RESTART_MAX_BACKOFF "restart.max_backoff", RESTART_NEW_IDENTITY "restart.new_identity",
         SEND_TOKEN "send_token", SHUTDOWN "shutdown", SIDECAR "sidecar", START "start",
-        STORE_TIMEOUT "store_timeout", TTL "ttl", WAIT "wait", WAIT_POLL "wait.poll",
+        STORE_TIMEOUT "store_timeout", TTL "ttl", WAIT "wait", WAIT_POLL "wait.poll", WATCHDOG "watchdog",
     }
     /// A key of a sweeper.
     SweeperKey of Sweeper {

@@ -12,6 +12,12 @@ use actors::{StopReason, SweeperNote, WorkerNote};
 impl Fold<'_> {
     pub(super) fn work(&mut self, id: RecordId, record: &Record<SimTypes>, note: &WorkerNote) {
         let Record { at, process, .. } = *record;
+        // A sidecar that hangs does not report the end.
+        if let WorkerNote::Stopped { why: StopReason::Watchdog }
+        | WorkerNote::Restarts { why: StopReason::Watchdog } = note
+        {
+            self.beliefs_end(id, at, process, crate::facts::Loss::StopTime);
+        }
         match note {
             WorkerNote::Checked { passed, stop } => {
                 let stop = stop.map(|stop| micros(stop).0);

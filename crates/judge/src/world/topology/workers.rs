@@ -149,6 +149,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
             .has(FixedBehavior::FinishesTaskAfterSigterm),
         second_acquire: Client::of(scenario, worker).second_acquire(),
         sidecar,
+        watchdog: Client::of(scenario, worker).watchdog_timeout(),
         protected_by,
         stores: topology.stores.clone(),
         database_stores: stores::in_database(scenario, topology),
@@ -209,7 +210,7 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
     let worker = named(&scenario.worker, |worker| &worker.name, topology.name(process));
     let locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let clients = clients(scenario, topology, worker, me, &locks);
-    let config = SidecarConfig { worker: process, clients };
+    let config = SidecarConfig { worker: process, clients, feeds_watchdog: worker.watchdog == Some(true) };
     Actor::Sidecar(Sidecar::new(Rc::new(config)))
 }
 

@@ -47,6 +47,7 @@ const EFFECTS: &[(&str, Keys)] = &[
         "etcdutl snapshot restore snapshot.db --bump-revision 1000000000 --mark-compacted",
         &[("lock.restore_bump", "1000000000")],
     ),
+    ("watchdog:\n  mode: required", &[("worker.A.watchdog", "true")]),
     ("pool_mode = session", &[("lock.pooler", "session")]),
     (
         "redis-cli CONFIG SET appendfsync always\n\

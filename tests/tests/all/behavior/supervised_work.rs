@@ -1,0 +1,50 @@
+//! Work in another process than the lock's client: PostgreSQL under Patroni, and the child of `consul lock`.
+
+use document::remedies::RemedyKind;
+use scenario::simulate;
+
+use super::{assert_event, document, faults, holders, run};
+
+const PATRONI: &str = r#"
+duration = "120s"
+lock = { kind = "etcd" }
+store = [{ name = "db", kind = "unfenced" }]
+worker = [
+  { name = "A", client = "patroni", program = [{ acquire = "job" }, { claim = "db" }, { items = 1, steps = [{ work = "40s" }, { write = "db" }] }, { release = "job" }] },
+  { name = "B", extends = "A", start = "1s" },
+]
+"#;
+const SIDECAR: (&str, &str) = ("worker.A.sidecar", "agent");
+
+#[test]
+fn postgresql_writes_beside_the_next_primary_unless_a_watchdog_ends_it() {
+    for fault in
+        ["kind = 'crash', on = 'agent', at = '2s'", "kind = 'pause', on = 'agent', at = '2s', for = '60s'"]
+    {
+        let mut document = document(PATRONI, &[SIDECAR, ("fault", &faults(&[fault]))]);
+        let scenario = document.scenario().unwrap();
+        let verdict = simulate(&scenario).verdict;
+        assert_eq!((verdict.stale_accepted, verdict.duplicates), (1, 1), "{fault}");
+        document.remedy(&scenario, RemedyKind::Watchdog, None).unwrap().apply(&mut document).unwrap();
+        let reset = simulate(&document.scenario().unwrap());
+        assert_event(&reset, "its watchdog has reset the host");
+        assert_eq!(reset.facts.beliefs[0].ended.unwrap().0.as_micros() / 1_000_000, 25, "{fault}");
+        assert_eq!((reset.verdict.stale_accepted, reset.verdict.duplicates), (0, 0), "{fault}");
+    }
+}
+
+#[test]
+fn a_watchdog_precedes_the_write_of_a_worker_that_resumes() {
+    let pause = faults(&["kind = 'pause', on = 'A', at = '35s', for = '45s'"]);
+    let stale =
+        |watchdog| run(PATRONI, &[("fault", &pause), ("worker.A.watchdog", watchdog)]).verdict.stale_accepted;
+    assert_eq!(["false", "true"].map(stale), [1, 0]);
+}
+
+#[test]
+fn renewals_feed_the_watchdog_also_while_only_the_work_hangs() {
+    let watchdog = ("worker.A.watchdog", "true");
+    assert_eq!(holders(&run(PATRONI, &[watchdog])), [("A", 0), ("B", 40)]);
+    let pause = faults(&["kind = 'pause', on = 'A', at = '2s', for = '60s'"]);
+    assert_eq!(holders(&run(PATRONI, &[watchdog, SIDECAR, ("fault", &pause)])), [("A", 0), ("B", 62)]);
+}
