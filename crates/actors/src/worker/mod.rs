@@ -45,6 +45,8 @@ pub enum WorkerTimer {
     Heartbeat,
     /// The worker tells Redis which jobs it runs.
     ReportJobs,
+    /// The program obeys its signal to stop.
+    Stop,
     /// The watchdog runs out.
     Watchdog,
 }
@@ -91,6 +93,8 @@ pub struct WorkerConfig {
     pub on_rejected_write: FailureAction,
     /// Reaction to a lost lock.
     pub on_lock_loss: FailureAction,
+    /// Time for which the program goes on before that reaction.
+    pub stop_delay: Span,
     /// If true, a worker that is asked to stop releases its locks.
     pub release_on_terminate: bool,
     /// Lock clients, one for each lock that the program acquires.
@@ -261,6 +265,8 @@ pub struct Worker {
     waiting: Waiting,
     starts: Starts,
     watchdog_due: Option<Mono>,
+    /// Loss of a lock to which the current pass of the program has not reacted yet.
+    pending_loss: Option<EndReason>,
     /// Number of steps since the last input.
     steps_in_turn: u32,
     /// Number of nested calls of `run`.
@@ -296,6 +302,7 @@ impl Worker {
             waiting: Waiting::Start,
             starts: Starts::default(),
             watchdog_due: None,
+            pending_loss: None,
             steps_in_turn: 0,
             nested: 0,
             next_id: 0,
@@ -374,6 +381,7 @@ impl Worker {
             self.check_watchdog(now, out);
         }
         match input {
+            Input::Timer(Timer::Worker(WorkerTimer::Stop)) => self.react_to_loss(now, out),
             Input::Timer(Timer::Worker(WorkerTimer::Watchdog)) => self.check_watchdog(now, out),
             Input::Boot => {
                 let start = Mono::default() + self.config.start;
@@ -487,10 +495,22 @@ impl Worker {
                 ClientEvent::Gone(removal) => self.stop(StopReason::Gone(removal), now, out),
                 ClientEvent::PutDone => self.on_put_done(now, out),
                 ClientEvent::JeopardyEnded => self.on_jeopardy_ended(now, out),
+                ClientEvent::Lost(_) if self.pending_loss.is_some() => {}
                 ClientEvent::Lost(why) => {
-                    self.on_failure(self.config.on_lock_loss, StopReason::LostLock(why), now, out)
+                    self.pending_loss = Some(why);
+                    if self.config.stop_delay == Span::ZERO {
+                        self.react_to_loss(now, out);
+                    } else {
+                        out.arm(Timer::Worker(WorkerTimer::Stop), now.mono + self.config.stop_delay);
+                    }
                 }
             }
+        }
+    }
+
+    fn react_to_loss(&mut self, now: Now, out: &mut impl Outbox<SimTypes>) {
+        if let Some(why) = self.pending_loss.take() {
+            self.on_failure(self.config.on_lock_loss, StopReason::LostLock(why), now, out);
         }
     }
 

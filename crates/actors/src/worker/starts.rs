@@ -86,6 +86,7 @@ impl Worker {
     fn rewind(&mut self) {
         self.grants.fill(None);
         self.shutdown = None;
+        self.pending_loss = None;
         self.current_step = 0;
         self.progress.clear();
         self.effects_written = 0;

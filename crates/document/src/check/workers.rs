@@ -84,6 +84,7 @@ impl Checker<'_> {
             }
             self.wait(location.key("wait"), raw.wait);
             self.interval(location.key("store_timeout"), raw.store_timeout);
+            self.delay(location.key("stop_delay"), raw.stop_delay);
             if raw.on_store_timeout.is_some() || raw.program.is_some() {
                 self.read_first(location.key("on_store_timeout"), resolved);
             }

@@ -102,10 +102,11 @@ impl<'a> Client<'a> {
         if self.renew.release_on_give_up == Some(true) { self.timeout } else { Span::ZERO }
     }
 
-    /// Returns the time of the `work` in the `shutdown` steps, if they follow the loss of a lock.
+    /// Returns the `stop_delay`, plus the time of the `work` in the `shutdown` steps if they follow the loss of a lock.
     pub fn shutdown_after_loss(&self) -> Span {
         let follows = self.worker.on_lock_loss == Some(FailureAction::ShutDown);
         self.worker.shutdown.as_deref().filter(|_| follows).map_or(Span::ZERO, work_in)
+            + self.worker.stop_delay.unwrap_or_default().0
     }
 
     /// Returns the longest time after its last renewal at which a holder that cannot renew stops working; `None` if

@@ -96,6 +96,10 @@ pub struct Worker {
     /// Reaction to the loss of the lock, as reported by the client library. Default: "stop".
     #[serde(default)]
     pub on_lock_loss: Option<FailureAction>,
+    /// Time for which the program goes on after the loss of the lock, before that reaction begins, as in a process that
+    /// is slow to obey its signal to stop. Default: "0s". At most "1h".
+    #[serde(default)]
+    pub stop_delay: Option<Dur>,
     /// Delay and identity after the reaction "restart".
     #[serde(default)]
     pub restart: Option<Restart>,

@@ -48,3 +48,34 @@ fn renewals_feed_the_watchdog_also_while_only_the_work_hangs() {
     let pause = faults(&["kind = 'pause', on = 'A', at = '2s', for = '60s'"]);
     assert_eq!(holders(&run(PATRONI, &[watchdog, SIDECAR, ("fault", &pause)])), [("A", 0), ("B", 62)]);
 }
+
+#[test]
+fn a_slow_shutdown_of_postgresql_outlasts_the_lease_unless_a_watchdog_ends_it() {
+    let cut = faults(&["kind = 'partition', from = 'A', to = 'lock', at = '2s'"]);
+    let stale = |(delay, watchdog)| {
+        let changes = [("fault", &*cut), ("worker.A.stop_delay", delay), ("worker.A.watchdog", watchdog)];
+        run(PATRONI, &changes).verdict.stale_accepted
+    };
+    assert_eq!([("0s", "false"), ("25s", "false"), ("25s", "true")].map(stale), [0, 1, 0]);
+}
+
+/// The command gives up at 18 s. Its session ends at 20 s, and B follows without a lock-delay.
+const CHILD: &str = r#"
+duration = "60s"
+lock = { kind = "consul", nodes = ["n1"], ttl = "10s", lock_delay = "0s", health_check = false }
+store = [{ name = "db", kind = "unfenced" }]
+worker = [
+  { name = "A", client = "consul-lock", renew.give_up.after = "18s", program = [{ acquire = "job" }, { repeat = 50, steps = [{ work = "1s" }, { write = "db", effects = 0 }] }] },
+  { name = "B", extends = "A", start = "1s" },
+]
+fault = [{ id = "cut", kind = "partition", from = "A", to = "lock", at = "1s" }]
+"#;
+
+#[test]
+fn the_child_of_consul_lock_writes_for_five_seconds_after_its_signal() {
+    let mut document = document(CHILD, &[]);
+    let scenario = document.scenario().unwrap();
+    assert_eq!(simulate(&scenario).verdict.stale_accepted, 3);
+    document.remedy(&scenario, RemedyKind::StopAtOnce, None).unwrap().apply(&mut document).unwrap();
+    assert_eq!(simulate(&document.scenario().unwrap()).verdict.stale_accepted, 0);
+}

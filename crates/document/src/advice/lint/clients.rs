@@ -70,10 +70,11 @@ impl Linter<'_> {
             return;
         }
         let shutdown = client.shutdown_after_loss();
+        let is_slow = worker.stop_delay.is_some_and(|delay| delay.0 > Span::ZERO);
         let (key, remedy) = if only_checks_late {
             (WorkerKey::RENEW_CHECK_EVERY, RemedyKind::CheckSooner)
         } else if gives_up + client.release_wait() <= free_after {
-            (WorkerKey::ON_LOCK_LOSS, RemedyKind::StopAtOnce)
+            (if is_slow { WorkerKey::STOP_DELAY } else { WorkerKey::ON_LOCK_LOSS }, RemedyKind::StopAtOnce)
         } else if gives_up <= free_after {
             (WorkerKey::RENEW_RELEASE_ON_GIVE_UP, RemedyKind::StopAtOnce)
         } else if client.give_up == GiveUp::After(Dur(gives_up)) {
@@ -84,6 +85,7 @@ impl Linter<'_> {
             (WorkerKey::RENEW_ANCHOR, RemedyKind::CountFromRequest)
         };
         let including = match shutdown > Span::ZERO {
+            true if is_slow => format!(", including {} after its signal to stop", length(shutdown)),
             true => format!(", including {} of shutdown steps", length(shutdown)),
             false => String::new(),
         };

@@ -192,6 +192,11 @@ fn stopping(client: &Client<'_>, all: &mut Risks) {
         add(all, WorkerKey::ON_LOCK_LOSS, |worker| worker.on_lock_loss = None)
             .remedy(Remedy::StopAtOnce, "stop");
     }
+    if let Some(delay) = worker.stop_delay.filter(|delay| delay.0 > Span::ZERO) {
+        add(all, WorkerKey::STOP_DELAY, |worker| worker.stop_delay = None)
+            .remedy(Remedy::StopAtOnce, "0s")
+            .cause(Sign::WentOn, &format!("takes {} to stop", rounded_length(delay.0)));
+    }
     if set.release_on_give_up == Some(true) {
         add(all, WorkerKey::RENEW_RELEASE_ON_GIVE_UP, |worker| renew(worker).release_on_give_up = None)
             .remedy(Remedy::StopAtOnce, "false")

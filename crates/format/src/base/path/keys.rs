@@ -107,7 +107,7 @@ keys! {
         RENEW_SCHEDULE "renew.schedule", RENEW_TIMEOUT "renew.timeout", RESTART "restart",
         RESTART_BACKOFF "restart.backoff", RESTART_DELAY "restart.delay",
         RESTART_MAX_BACKOFF "restart.max_backoff", RESTART_NEW_IDENTITY "restart.new_identity",
-        SEND_TOKEN "send_token", SHUTDOWN "shutdown", SIDECAR "sidecar", START "start",
+        SEND_TOKEN "send_token", SHUTDOWN "shutdown", SIDECAR "sidecar", START "start", STOP_DELAY "stop_delay",
         STORE_TIMEOUT "store_timeout", TTL "ttl", WAIT "wait", WAIT_POLL "wait.poll", WATCHDOG "watchdog",
     }
     /// A key of a sweeper.

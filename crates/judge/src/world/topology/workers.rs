@@ -143,6 +143,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         },
         on_rejected_write: on_failure(worker.on_rejected_write),
         on_lock_loss: on_failure(worker.on_lock_loss),
+        stop_delay: worker.stop_delay.unwrap_or_default().0,
         release_on_terminate: worker.release_on_terminate.unwrap_or(true),
         clients,
         finishes_task_after_sigterm: Client::of(scenario, worker)
