@@ -243,7 +243,10 @@ impl Client {
     pub(super) fn extend_stop_time(&mut self, late: Span, now: Now, out: &mut impl Outbox<ClientTypes>) {
         let moves = matches!(self.config.policy.give_up, GiveUp::StopTime | GiveUp::After(_));
         let Some(from) = self.lease_start.filter(|_| moves && late > Span::ZERO) else { return };
-        self.lease_start = Some(Now { mono: from.mono + late, wall: from.wall + late });
+        // The wall clock may have been set since the old start.
+        let mono = from.mono + late;
+        let late_by_wall = now.wall.since(from.wall).saturating_sub(now.mono.since(mono));
+        self.lease_start = Some(Now { mono, wall: from.wall + late_by_wall });
         let stop = self.stop_reading();
         if let (Some(held), Some(stop)) = (&mut self.held, stop) {
             held.stop = Some(stop);

@@ -79,3 +79,17 @@ fn the_child_of_consul_lock_writes_for_five_seconds_after_its_signal() {
     document.remedy(&scenario, RemedyKind::StopAtOnce, None).unwrap().apply(&mut document).unwrap();
     assert_eq!(simulate(&document.scenario().unwrap()).verdict.stale_accepted, 0);
 }
+
+/// The attempt to renew begins at 10 s, and has a `retry_timeout` of 10 s.
+#[test]
+fn a_clock_that_is_set_back_during_the_retries_postpones_the_demotion() {
+    let demoted = |(at, clock): (&str, &str)| {
+        let jump = format!("kind = 'clock-jump', on = 'A', at = '{at}', by = '-15s'");
+        let both = faults(&["kind = 'partition', from = 'A', to = 'lock', at = '2s'", &jump]);
+        let mut changes = vec![("fault", both.as_str())];
+        changes.extend((!clock.is_empty()).then_some(("worker.A.renew.clock", clock)));
+        run(PATRONI, &changes).facts.beliefs[0].ended.unwrap().0.as_micros() / 1_000_000
+    };
+    assert_eq!([("12s", ""), ("12s", "monotonic")].map(demoted), [35, 20]);
+    assert_eq!(demoted(("5s", "")), 35, "an earlier jump postpones only the attempt");
+}
