@@ -196,8 +196,9 @@ impl Checker<'_> {
             let message = format!("{kind} does not store the name of a holder");
             self.report(location.key("identity"), message);
         }
-        if worker.release_checks_owner == Some(false) && !lock.is_plain() && !lock.has(Feature::NamedNodes) {
-            let kinds = [kinds_with(Feature::Plain), kinds_with(Feature::NamedNodes)].concat();
+        let unchecked = [Feature::Plain, Feature::NamedNodes, Feature::RereadsOnRelease];
+        if worker.release_checks_owner == Some(false) && !unchecked.iter().any(|feature| lock.has(*feature)) {
+            let kinds = unchecked.map(kinds_with).concat();
             let message = format!("{kind} has no release without a check of the owner");
             let hint = format!("this works with {}", list(&kinds, "and"));
             self.report_with_hint(location.key("release_checks_owner"), message, Some(hint));

@@ -112,7 +112,7 @@ pub struct Worker {
     #[serde(default)]
     pub release_on_terminate: Option<bool>,
     /// Frees the lock only if the worker still holds it. If false, a late release frees the lock of the next
-    /// holder. Only with "redis", "postgres-row", "dynamodb-item", "lab" and "zookeeper". Default: true; with
+    /// holder. Only with "redis", "postgres-row", "dynamodb-item", "lab", "kubernetes" and "zookeeper". Default: true; with
     /// "zookeeper" false, where true stands for a GUID in the name of each node.
     #[serde(default)]
     pub release_checks_owner: Option<bool>,

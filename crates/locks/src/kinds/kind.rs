@@ -99,6 +99,8 @@ pub enum Feature {
     SeparateQueue,
     /// A client creates a node of its session, and releases the lock by the node's name.
     NamedNodes,
+    /// A release can read the record again, and write it whoever holds it by then.
+    RereadsOnRelease,
     /// A client can renew its old lease when it acquires the lock again.
     ReusedLeases,
     /// A client can end its lease without a release.

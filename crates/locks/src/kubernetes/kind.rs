@@ -79,6 +79,7 @@ const KIND: Kind = Kind {
         Feature::OwnRenewalRules,
         Feature::DerivedInterval,
         Feature::OneReleaseSetting,
+        Feature::RereadsOnRelease,
         Feature::ExpiresOnTime,
         Feature::TakeoverAtExpiry,
     ],

@@ -62,6 +62,8 @@ pub struct Protocol {
     own_version: Option<u64>,
     /// True if this client has tried to write its name into the record.
     has_claimed: bool,
+    /// True if the last renewal has read a record that does not name this client.
+    is_deposed: bool,
 }
 
 /// Duration in a record without a holder (client-go writes 1 s).
@@ -73,13 +75,26 @@ fn request(request: Request) -> crate::Request {
 
 fn put(version: Option<u64>, new_grant: bool, cx: Context<'_>) -> crate::Request {
     let record = Record { holder: Some(cx.identity()), duration: cx.policy.ttl, renewed: cx.now.wall };
-    request(Request::Put(Put { lock: cx.lock.clone(), version, record, new_grant }))
+    request(Request::Put(Put { lock: cx.lock.clone(), version, record, new_grant, frees_other: false }))
+}
+
+/// Returns the write that leaves the record without a holder.
+fn vacate(version: u64, frees_other: bool, cx: Context<'_>) -> Request {
+    let record = Record { holder: None, duration: RELEASED, renewed: cx.now.wall };
+    Request::Put(Put { lock: cx.lock.clone(), version: Some(version), record, new_grant: false, frees_other })
 }
 
 impl Protocol {
     /// Creates a client that has not seen the record yet.
     pub fn new(rules: RecordRules) -> Self {
-        Self { rules, observed: None, began: Mono::default(), own_version: None, has_claimed: false }
+        Self {
+            rules,
+            observed: None,
+            began: Mono::default(),
+            own_version: None,
+            has_claimed: false,
+            is_deposed: false,
+        }
     }
 
     fn on_record(&mut self, kept: Option<&StoredRecord>, cx: Context<'_>) -> Step {
@@ -131,6 +146,15 @@ impl crate::client::ClientProtocol for Protocol {
 
     fn on_reply(&mut self, purpose: Purpose, msg: &crate::Msg, cx: Context<'_>) -> Step {
         let crate::Msg::Reply { reply: crate::Reply::Record(reply), .. } = msg else { return Step::Nothing };
+        self.is_deposed = match (purpose, &**reply) {
+            (Purpose::KeepAlive, Reply::Got(kept)) => {
+                kept.is_none_or(|kept| kept.record.holder != Some(cx.identity()))
+            }
+            (_, Reply::Written { .. }) => false,
+            _ => self.is_deposed,
+        };
+        // client-go 0.34 to 0.37 writes with the version that it has just read, but checks the holder that it saw before.
+        let frees_any = !cx.policy.release_checks_owner && !self.is_deposed;
         match (purpose, &**reply) {
             (Purpose::Try(_), Reply::Got(kept)) => self.on_record(kept.as_ref(), cx),
             (Purpose::Try(_), Reply::Written { version, grant, token }) => {
@@ -156,12 +180,15 @@ impl crate::client::ClientProtocol for Protocol {
             }
             (Purpose::KeepAlive, Reply::Conflict | Reply::Got(_)) => Step::LeaseGone,
             // A renewal that the client has given up may have changed the version.
-            (Purpose::Release, Reply::Conflict) if cx.policy.releases_on_give_up => {
+            (Purpose::Release, Reply::Conflict) if cx.policy.releases_on_give_up || frees_any => {
                 Step::Release(request(Request::Get { lock: cx.lock.clone() }))
             }
             (Purpose::Release, Reply::Got(Some(kept))) if kept.record.holder == Some(cx.identity()) => {
                 self.own_version = Some(kept.version);
                 self.release_request(cx).map_or(Step::Released, Step::Release)
+            }
+            (Purpose::Release, Reply::Got(Some(kept))) if frees_any && kept.record.holder.is_some() => {
+                Step::Release(request(vacate(kept.version, true, cx)))
             }
             (Purpose::Release, _) => Step::Released,
             (_, Reply::Got(_) | Reply::Written { .. } | Reply::Deleted | Reply::Conflict) => Step::Nothing,
@@ -189,8 +216,7 @@ impl crate::client::ClientProtocol for Protocol {
         Some(request(if self.rules.deletes_on_release {
             Request::Delete { lock, version }
         } else {
-            let record = Record { holder: None, duration: RELEASED, renewed: cx.now.wall };
-            Request::Put(Put { lock, version: Some(version), record, new_grant: false })
+            vacate(version, false, cx)
         }))
     }
 

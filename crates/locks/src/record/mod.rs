@@ -66,6 +66,9 @@ pub struct Put {
     /// True if the write is a new grant even when the record already names its writer. Otherwise
     /// such a write is a renewal.
     pub new_grant: bool,
+    /// True if the write releases the grant of another client.
+    #[text(skip)]
+    pub frees_other: bool,
 }
 
 /// Answer of the service.

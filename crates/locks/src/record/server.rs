@@ -57,7 +57,7 @@ impl Records {
     }
 
     fn put(&mut self, caller: Caller, put: &Put, now: Now, out: &mut ServiceOutput) -> Reply {
-        let Put { lock, version, record, new_grant } = put;
+        let Put { lock, version, record, new_grant, .. } = put;
         let old = self.records.get(lock).copied();
         if old.map(|old| old.version) != *version {
             return Reply::Conflict;
@@ -79,7 +79,7 @@ impl Records {
         };
         self.records.insert(lock.clone(), kept);
         out.must_persist = true;
-        self.note(lock, old, &kept, (caller.client, now), out);
+        self.note(put, old, &kept, (caller.client, now), out);
         Reply::Written { version, grant: kept.grant, token: self.token(&kept) }
     }
 
@@ -87,7 +87,7 @@ impl Records {
     /// at which a client that has seen this write could take over.
     fn note(
         &self,
-        lock: &Key,
+        Put { lock, frees_other, .. }: &Put,
         old: Option<StoredRecord>,
         kept: &StoredRecord,
         (client, now): (ProcessId, Now),
@@ -98,6 +98,7 @@ impl Records {
         let same = old.filter(|old| old.grant == kept.grant);
         match (same, kept.record.holder) {
             (Some(_), Some(_)) => out.note(Note::Renewed { lease, deadline }),
+            (Some(old), None) if *frees_other => out.note(freed(lock, &old, Freed::Deleted(client))),
             (Some(old), None) => out.note(freed(lock, &old, Freed::Released)),
             (None, Some(_)) => {
                 if let Some(old) = old.filter(|old| old.record.holder.is_some()) {

@@ -20,6 +20,7 @@ mod queues;
 mod reaper;
 mod regions;
 mod renewals;
+mod requests;
 mod restarts;
 mod schedules;
 mod second_acquire;

@@ -1,7 +1,7 @@
 //! Each preset does on each of its services what the table `behavior` of its file says.
 
 use document::Value;
-use document::model::{Client, Lock};
+use document::model::Lock;
 use document::product::{Preset, Question};
 use document::remedies::has_no_token;
 use kernel::{SimTime, Span};
@@ -63,12 +63,6 @@ fn a_release_checks_the_owner() {
         let worker = &scenario.worker[0];
         let checks = match &scenario.lock {
             Lock::MessageQueue(queue) => queue.late_ack == LateAck::Rejected,
-            // The model cannot leave the check out. A preset that can release late must say so.
-            Lock::Kubernetes(_) if word == "no" => {
-                let client = Client::of(scenario, worker);
-                let says_so = client.evidence().not_modelled.iter().any(|text| text.contains("late release"));
-                return says_so == (client.renew.release_on_give_up == Some(true));
-            }
             _ => worker.release_checks_owner != Some(false),
         };
         checks == (word == "yes")

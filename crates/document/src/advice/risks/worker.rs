@@ -267,7 +267,7 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
                         "releases the lock without checking its owner"
                     },
                 );
-        if client.ttl > Span::ZERO && !has_nodes {
+        if client.ttl > Span::ZERO && client.lock.is_plain() {
             let text =
                 format!("If the lease of {name} has expired, its release frees the lock of the next holder.");
             risk.warning(Rule::UncheckedRelease, &text);

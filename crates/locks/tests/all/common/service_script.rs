@@ -140,13 +140,27 @@ impl Language for Names {
                 let record =
                     record::Record { holder, duration: span(word(op, 3)), renewed: Default::default() };
                 let version = version(word(op, 4));
-                record::Request::Put(record::Put { lock, version, record, new_grant: verb == "take" }).into()
+                record::Request::Put(record::Put {
+                    lock,
+                    version,
+                    record,
+                    new_grant: verb == "take",
+                    frees_other: false,
+                })
+                .into()
             }
             "free" => {
                 let record =
                     record::Record { holder: None, duration: span(word(op, 2)), renewed: Default::default() };
                 let version = version(word(op, 3));
-                record::Request::Put(record::Put { lock, version, record, new_grant: false }).into()
+                record::Request::Put(record::Put {
+                    lock,
+                    version,
+                    record,
+                    new_grant: false,
+                    frees_other: false,
+                })
+                .into()
             }
             "delete" => {
                 let version = version(word(op, 2)).expect("`delete` needs a version");

@@ -319,6 +319,11 @@ impl Describer<'_> {
                 let flag = self.flag(&[KEY], Question::ChecksOwner, [OWN, ANY], checks_owner);
                 return Some(Behaviour { careless: Some(OFF), ..flag });
             }
+            _ if !checks_owner => {
+                return Some(
+                    self.fact(KEY, "releases the lease, whoever holds it, unless it has seen another leader"),
+                );
+            }
             _ => return None,
         };
         // In the order of `RedisRelease`.

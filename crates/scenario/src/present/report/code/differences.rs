@@ -45,6 +45,7 @@ fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
         _ => true,
     };
     let checks_owner = worker.release_checks_owner != Some(false);
+    let depends_on_version = scenario.lock.has(Feature::RereadsOnRelease);
     let sample_checks_owner = !is_shedlock || shedlock_checks_owner(&scenario.lock, checks_owner);
     let stops = client.give_up != GiveUp::Never && worker.on_lock_loss != Some(FailureAction::Ignore);
     let waits = client.wait != Wait::Skip;
@@ -77,7 +78,11 @@ fn behavior(sample: LockSample, client: &Client<'_>) -> Vec<&'static str> {
         (!stops && sample.stops, "stops when it cannot renew"),
         (restarts, "does not start again after a loss"),
         (checks_owner && !sample_checks_owner, "releases without a check of the owner"),
-        (!checks_owner && sample_checks_owner, "checks the owner in its release"),
+        (!checks_owner && sample_checks_owner && !depends_on_version, "checks the owner in its release"),
+        (
+            depends_on_version && worker.release_checks_owner == Some(true),
+            "does not check the owner in its release with client-go 0.34 to 0.37",
+        ),
         (releases && !sample.ends_at_sigterm, "has no handler that releases the lock after SIGTERM"),
         (has_token && !sample.has_token, "gives the work no token"),
         (is_shedlock && worker.hold_at_least.is_none(), "has a lockAtLeastFor"),

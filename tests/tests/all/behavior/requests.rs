@@ -1,0 +1,50 @@
+//! The requests of real client libraries: what a late one does, how long they wait, and what they repeat.
+
+use kernel::SimTime;
+use scenario::Run;
+use scenario::facts::Ending;
+
+use super::{faults, holders, run};
+
+/// Runs three workers that start a second apart. A works for `work` and releases the lock, and the others keep it.
+fn contest(lock: &str, client: &str, work: &str, all: &[&str], changes: &[(&str, &str)]) -> Run {
+    let text = format!(
+        "duration = '3m'\nlock = {{ {lock} }}\nfault = {}\nworker = [\n\
+         {{ name = 'A', client = '{client}', program = [{{ acquire = 'job' }}, {{ work = '{work}' }}, {{ release = 'job' }}] }},\n\
+         {{ name = 'B', extends = 'A', start = '1s', program = [{{ acquire = 'job' }}, {{ work = '1h' }}] }},\n\
+         {{ name = 'C', extends = 'B', start = '2s' }}]",
+        faults(all)
+    );
+    run(&text, changes)
+}
+
+const POLL: (&str, &str) = ("worker.A.wait", "{ poll = '1s' }");
+
+/// Returns the tenths of a second since the start.
+fn tenths(at: SimTime) -> u64 {
+    at.as_micros() / 100_000
+}
+
+/// Returns each worker whose lease another one has deleted, with that one.
+fn deletions(run: &Run) -> Vec<(&str, &str)> {
+    let deleted = run.facts.leases.iter().filter_map(|lease| match lease.ended {
+        Some((_, Ending::Deleted(by))) => Some((run.name(lease.worker), run.name(by))),
+        _ => None,
+    });
+    deleted.collect()
+}
+
+#[test]
+fn client_go_frees_the_next_lease_unless_it_has_seen_its_holder() {
+    let lock = "kind = 'kubernetes', jitter = false";
+    // A gives up at 12 s, and B takes over before the release arrives.
+    let cut = ["kind = 'partition', from = 'A', to = 'lock', at = '1s', for = '15.5s'"];
+    let late = contest(lock, "kube-scheduler", "1h", &cut, &[("lock.retry", "2s"), ("lock.ttl", "14s")]);
+    assert_eq!(deletions(&late), [("B", "A")]);
+    let fixed = [("lock.ttl", "14s"), ("worker.A.release_checks_owner", "true")];
+    assert_eq!(holders(&contest(lock, "kube-scheduler", "1h", &cut, &fixed)), [("A", 0), ("B", 15)]);
+
+    // The first renewal after the pause reads who leads.
+    let pause = ["kind = 'pause', on = 'A', at = '1s', for = '30s'"];
+    assert_eq!(holders(&contest(lock, "kube-scheduler", "1h", &pause, &[])), [("A", 0), ("B", 17)]);
+}
