@@ -111,6 +111,8 @@ pub enum FixedBehavior {
     /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
     /// LockIndex that is sent as a token.
     DeletesFreeKey,
+    /// Reads whether it holds the lock, and deletes it with a second request that has no condition.
+    ComparesBeforeDelete,
 }
 
 /// Warning about a preset that describes an older version.
@@ -219,6 +221,7 @@ impl Client<'_> {
                 self.lock.mechanism().tokens == Tokens::InKey
                     && self.scenario.worker.iter().any(|worker| worker.send_token != Some(false))
             }
+            FixedBehavior::ComparesBeforeDelete => self.worker.release_checks_owner != Some(false),
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

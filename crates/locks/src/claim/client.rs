@@ -122,7 +122,12 @@ impl crate::client::ClientProtocol for Protocol {
             (Purpose::KeepAlive, Reply::Renewed(true)) => Step::Renewed(cx.policy.ttl),
             (Purpose::KeepAlive, Reply::Renewed(false)) => Step::LeaseGone,
             (Purpose::Release, Reply::IsHeld(true)) => {
-                Step::ReleasedThenCleanUp(request(Request::Delete { lock: cx.lock.clone(), holder: None }))
+                let delete = request(Request::Delete { lock: cx.lock.clone(), holder: None });
+                if cx.policy.compares_before_delete {
+                    Step::Release(delete)
+                } else {
+                    Step::ReleasedThenCleanUp(delete)
+                }
             }
             (Purpose::Release, Reply::Acknowledged(false)) => Step::NotAcknowledged,
             (
@@ -174,6 +179,7 @@ impl crate::client::ClientProtocol for Protocol {
         let (lock, owner, nonce) = (cx.lock.clone(), cx.policy.identity, self.nonce.take()?);
         Some(request(match self.release {
             _ if self.is_granted && !cx.policy.release_checks_owner => Request::Delete { lock, holder: None },
+            _ if self.is_granted && cx.policy.compares_before_delete => Request::Compare { lock, nonce },
             ReleaseRule::Acknowledge if !self.is_granted => return None,
             ReleaseRule::Acknowledge if self.is_complete => Request::Acknowledge { lock, nonce },
             ReleaseRule::Atomic | ReleaseRule::Acknowledge => Request::Release { lock, nonce, owner },

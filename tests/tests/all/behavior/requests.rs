@@ -48,3 +48,21 @@ fn client_go_frees_the_next_lease_unless_it_has_seen_its_holder() {
     let pause = ["kind = 'pause', on = 'A', at = '1s', for = '30s'"];
     assert_eq!(holders(&contest(lock, "kube-scheduler", "1h", &pause, &[])), [("A", 0), ("B", 17)]);
 }
+
+#[test]
+fn terraform_deletes_a_lock_that_changed_hands_after_its_check() {
+    let deleted = |pause_at: &str| {
+        let pause = format!("kind = 'pause', on = 'A', at = '{pause_at}', for = '10s'");
+        let all = [pause.as_str(), "kind = 'force-unlock', at = '7s'"];
+        let run = contest(
+            "kind = 'dynamodb-item'",
+            "terraform",
+            "5s",
+            &all,
+            &[("worker.A.wait", "{ poll = '2s' }")],
+        );
+        deletions(&run).iter().filter(|(_, by)| *by == "A").count()
+    };
+    // The check leaves at 5.002 s.
+    assert_eq!((deleted("5003ms"), deleted("4s")), (1, 0));
+}

@@ -33,6 +33,10 @@ pub(super) fn behaviour(document: &Document, client: &Client<'_>, lines: &[Line]
         all.extend(describer.release());
         all.extend(
             describer
+                .fixed(FixedBehavior::ComparesBeforeDelete, "checks the owner and deletes in two requests"),
+        );
+        all.extend(
+            describer
                 .fixed(FixedBehavior::DeletesFreeKey, "deletes the free key, which resets its LockIndex"),
         );
         all.extend(describer.least_hold());
