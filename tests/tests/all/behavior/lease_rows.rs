@@ -51,12 +51,18 @@ fn an_abandoned_claim_of_a_finished_job_leaves_nothing_unfinished() {
 }
 
 #[test]
+fn a_scheduled_job_runs_late_if_its_driver_waits() {
+    let fault = "[{ id = 'p', kind = 'partition', from = 'A', to = 'lock', at = '0s', for = '400s' }]";
+    assert_eq!(holders(&run(SCHEDULE, &[("fault", fault)])), [("B", 1), ("A", 400), ("A", 600)]);
+}
+
+#[test]
 fn a_scheduled_job_skips_its_run_when_its_request_fails() {
     for mode in ["refused", "silent"] {
         let fault = format!(
             "[{{ id = 'p', kind = 'partition', from = 'A', to = 'lock', at = '0s', for = '400s', mode = '{mode}' }}]"
         );
-        let run = run(SCHEDULE, &[("fault", &fault)]);
+        let run = run(SCHEDULE, &[("fault", &fault), ("worker.A.renew.timeout", "1s")]);
         assert_eq!(holders(&run), [("B", 1), ("A", 600)], "{mode}");
         let found_lock_taken = run.facts.incidents.iter().filter(|incident| incident.what.is_skip());
         assert_eq!(found_lock_taken.map(|skip| run.name(skip.process)).collect::<Vec<_>>(), ["B"], "{mode}");

@@ -124,7 +124,7 @@ fn a_claim_without_an_answer_leaves_the_lock_taken() {
         let run = fencepost_tests::run_text(&format!(
             "version = 1\ntitle = 'A lost answer'\nduration = '60s'\nlock.kind = '{kind}'\n\
              worker = [{{ name = 'A', client = '{client}', program = [{{ acquire = 'job' }}, {{ release = 'job' }}] }}]\n\
-             fault = [{{ id = 'cut', kind = 'partition', from = 'lock', to = 'A', both_ways = false, at = '0s', for = '3s' }}]"
+             fault = [{{ id = 'cut', kind = 'partition', from = 'lock', to = 'A', both_ways = false, at = '0s', for = '20m' }}]"
         ));
         assert_eq!(run.facts.leases.iter().map(|lease| lease.ended).collect::<Vec<_>>(), [None], "{client}");
     }

@@ -66,3 +66,44 @@ fn terraform_deletes_a_lock_that_changed_hands_after_its_check() {
     // The check leaves at 5.002 s.
     assert_eq!((deleted("5003ms"), deleted("4s")), (1, 0));
 }
+
+/// Returns the times at which the service has granted or extended the first lease, in tenths of a second.
+fn extensions(run: &Run) -> Vec<u64> {
+    run.facts.leases[0].deadlines.iter().map(|deadline| tenths(deadline.set)).collect()
+}
+
+#[test]
+fn no_renewal_follows_one_without_an_answer() {
+    let deaf = ["kind = 'partition', from = 'lock', to = 'A', both_ways = false, at = '1s', for = '150s'"];
+    for (lock, client, takeover) in
+        [("kind = 'message-queue'", "bullmq", 60), ("kind = 'dynamodb-item'", "quartz", 23)]
+    {
+        assert_eq!(holders(&contest(lock, client, "1h", &deaf, &[]))[1].1, takeover, "{client}");
+        let impatient = [("worker.A.renew.timeout", "1s"), ("worker.A.renew.retry", "1s")];
+        assert_eq!(holders(&contest(lock, client, "1h", &deaf, &impatient)), [("A", 0)], "{client}");
+    }
+}
+
+#[test]
+fn a_jdbc_driver_outwaits_a_short_partition() {
+    let (lock, renews) = ("kind = 'postgres-row', ttl = '60s'", ("worker.A.renew.automatic", "true"));
+    let cut = ["kind = 'partition', from = 'A', to = 'lock', at = '29s', for = '5s'"];
+    assert_eq!(extensions(&contest(lock, "shedlock", "1h", &cut, &[renews]))[..3], [0, 340, 600]);
+    assert_eq!(
+        extensions(&contest(lock, "shedlock", "1h", &cut, &[renews, ("worker.A.renew.timeout", "1s")])),
+        [0]
+    );
+
+    let deaf = ["kind = 'partition', from = 'lock', to = 'A', both_ways = false, at = '0s', for = '3s'"];
+    assert_eq!(holders(&contest("kind = 'postgres-row'", "liquibase", "1h", &deaf, &[])), [("A", 3)]);
+}
+
+#[test]
+fn the_dynamodb_lock_client_waits_for_the_next_period_after_nine_attempts() {
+    let refused = ["kind = 'partition', mode = 'refused', from = 'A', to = 'lock', at = '4s', for = '14s'"];
+    let holders_with = |changes| {
+        holders(&contest("kind = 'dynamodb-lock-client'", "amazon-lock-client", "1h", &refused, changes))
+            .len()
+    };
+    assert_eq!((holders_with(&[]), holders_with(&[("worker.A.renew.attempts", "1000")])), (2, 1));
+}
