@@ -207,6 +207,8 @@ pub struct Policy {
     pub skips_after_failure: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    /// Length of the second and third pause of one request, in percent of the one before.
+    pub retry_percent: u32,
     /// True if a release checks the owner in one request, and waits for a second one that deletes the lock.
     pub compares_before_delete: bool,
 }
@@ -251,6 +253,7 @@ impl Policy {
         stays_with_silent_server: false,
         skips_after_failure: false,
         deletes_free_key: false,
+        retry_percent: 100,
         compares_before_delete: false,
     };
 }

@@ -221,7 +221,11 @@ impl Checker<'_> {
                 self.report(location.key("renew").key(key), "0 is out of range: expected at least 1");
             }
         }
-        for (key, is_set) in [("backoff", renew.backoff.is_some()), ("attempts", renew.attempts.is_some())] {
+        for (key, is_set) in [
+            ("backoff", renew.backoff.is_some()),
+            ("attempts", renew.attempts.is_some()),
+            ("retry_percent", renew.retry_percent.is_some()),
+        ] {
             if is_set && lock.has(Feature::AsksAllAtOnce) {
                 let message = format!("a client of {kind} cannot do this: it asks all servers at once");
                 self.report(location.key("renew").key(key), message);
@@ -298,6 +302,7 @@ impl Checker<'_> {
             self.backoff(location.key("backoff"), backoff);
         }
         self.interval(location.key("retry"), own.retry);
+        self.growth(location.key("retry_percent"), own.retry_percent);
         self.interval(location.key("max_duration"), own.max_duration);
         self.delay(location.key("check_every"), own.check_every);
         let ttl = self.ttl;
@@ -313,14 +318,15 @@ impl Checker<'_> {
         }
     }
 
+    fn growth(&mut self, location: Location, percent: Option<u32>) {
+        if let Some(percent @ (..100 | 1_001..)) = percent {
+            self.report(location, format!("{percent} is out of range: expected 100 to 1000"));
+        }
+    }
+
     fn backoff(&mut self, location: Location, backoff: Backoff) {
         self.interval(location.key("initial"), Some(backoff.initial));
-        if !(100..=1_000).contains(&backoff.percent) {
-            self.report(
-                location.key("percent"),
-                format!("{} is out of range: expected 100 to 1000", backoff.percent),
-            );
-        }
+        self.growth(location.key("percent"), Some(backoff.percent));
         if backoff.max < backoff.initial {
             self.report(location.key("max"), format!("{} is shorter than `initial`", backoff.max));
         }

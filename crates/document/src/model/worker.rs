@@ -249,6 +249,9 @@ pub struct Renew {
     /// Pause before the next attempt when no member has answered. Default: "500ms"; with Consul
     /// "1s"; with Kubernetes its RetryPeriod.
     pub retry: Option<Dur>,
+    /// Length of the second and third pause of one request, in percent of the one before: 100 to 1000. Further pauses
+    /// equal the third. Not with "redlock". Default: 100.
+    pub retry_percent: Option<u32>,
     /// Growing pause between attempts to reconnect after a closed or refused connection, but at least `retry`.
     /// All requests wait for the next attempt, also those of a worker that waits for the lock. Not with
     /// "redlock". Default: none.

@@ -114,6 +114,7 @@ impl Renew {
             backoff: self.backoff.or(others.backoff),
             timeout: self.timeout.or(others.timeout),
             retry: self.retry.or(others.retry),
+            retry_percent: self.retry_percent.or(others.retry_percent),
             anchor: self.anchor.or(others.anchor),
             clock: self.clock.or(others.clock),
             give_up: self.give_up.or(others.give_up),

@@ -382,10 +382,22 @@ impl Client {
         let failures = call.failures + 1;
         if reconnect.is_some() || failures.is_multiple_of(servers) {
             self.queued.push(QueuedResend { purpose: call.purpose, request: call.request, failures });
-            out.arm(ClientTimer::Resend, reconnect.unwrap_or(now.mono + self.config.policy.retry));
+            out.arm(
+                ClientTimer::Resend,
+                reconnect.unwrap_or(now.mono + self.pause_after(failures / servers)),
+            );
         } else {
             self.send_again(call.purpose, call.request, failures, now, out);
         }
+    }
+
+    /// Returns the pause after this number of failed attempts. It grows twice, as over the three retries of Azure's SDKs.
+    fn pause_after(&self, attempts: usize) -> Span {
+        let Policy { retry, retry_percent, .. } = self.config.policy;
+        if retry_percent == 100 {
+            return retry;
+        }
+        (1..attempts.min(3)).fold(retry, |pause, _| pause.scaled(retry_percent.into(), 100))
     }
 
     /// Resends a clean-up request to the server after the one that failed. Does not change the

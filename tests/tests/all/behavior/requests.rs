@@ -4,7 +4,7 @@ use kernel::SimTime;
 use scenario::Run;
 use scenario::facts::Ending;
 
-use super::{faults, holders, run};
+use super::{error, faults, holders, run};
 
 /// Runs three workers that start a second apart. A works for `work` and releases the lock, and the others keep it.
 fn contest(lock: &str, client: &str, work: &str, all: &[&str], changes: &[(&str, &str)]) -> Run {
@@ -106,4 +106,32 @@ fn the_dynamodb_lock_client_waits_for_the_next_period_after_nine_attempts() {
             .len()
     };
     assert_eq!((holders_with(&[]), holders_with(&[("worker.A.renew.attempts", "1000")])), (2, 1));
+}
+
+#[test]
+fn the_pauses_of_azure_grow() {
+    let renewed = |lock, client, outage: &str, changes: &[(&str, &str)]| {
+        let refused = format!(
+            "kind = 'partition', mode = 'refused', from = 'A', to = 'lock', at = '1s', for = '{outage}'"
+        );
+        extensions(&contest(lock, client, "1h", &[&refused], changes)).get(1).copied()
+    };
+    let bus = |outage, changes| renewed("kind = 'message-queue'", "service-bus-processor", outage, changes);
+    assert_eq!([bus("50s", &[]), bus("52s", &[]), bus("55s", &[])], [Some(516), Some(548), None]);
+    assert_eq!(bus("55s", &[("worker.A.renew.retry_percent", "100")]), Some(564));
+    assert_eq!(bus("50s", &[("worker.A.renew.max_failures", "1")]), None);
+
+    let renews = ("worker.A.renew.automatic", "true");
+    let blob =
+        |outage, changes| renewed("kind = 'postgres-row', ttl = '60s'", "azure-blob-lease", outage, changes);
+    let (usual, quick) = ([renews], [renews, ("worker.A.renew.retry", "1s")]);
+    assert_eq!([blob("20s", &usual), blob("40s", &usual), blob("40s", &quick)], [Some(380), None, Some(417)]);
+}
+
+#[test]
+fn a_pause_cannot_shrink() {
+    let text =
+        "duration = '1m'\nlock.kind = 'redis'\nworker = [{ name = 'A', program = [{ acquire = 'job' }] }]";
+    let problem = error(text, &[("worker.A.renew.retry_percent", "99")]);
+    assert!(problem.contains("retry_percent") && problem.contains("expected 100 to 1000"), "{problem}");
 }

@@ -63,6 +63,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         stays_with_silent_server: client.has(FixedBehavior::StaysWithSilentServer),
         skips_after_failure: worker.every.is_some() && client.wait == model::Wait::Skip,
         compares_before_delete: client.has(FixedBehavior::ComparesBeforeDelete),
+        retry_percent: renew.retry_percent.unwrap_or(100),
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }

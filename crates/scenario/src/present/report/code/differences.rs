@@ -138,6 +138,7 @@ fn worker_keys(client: &Client<'_>) -> Vec<&'static str> {
         (client.timeout != usual.timeout && !is_patroni, "renew.timeout"),
         (client.give_up != usual.give_up && !is_patroni, "renew.give_up"),
         (client.retry != usual.retry, "renew.retry"),
+        (renew.retry_percent != usual.renew.retry_percent, "renew.retry_percent"),
         (client.anchor != usual.anchor, "renew.anchor"),
         (renew.clock != usual.renew.clock, "renew.clock"),
         (renew.max_duration != usual.renew.max_duration, "renew.max_duration"),
