@@ -207,6 +207,9 @@ pub struct Policy {
     pub skips_after_failure: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    /// Number of rejections after which a renewal has failed, if it began within the lease by the wall clock. The
+    /// client then begins another one while that lease lasts. Zero: the first rejection ends the hold.
+    pub rejections_max: u32,
     /// Length of the second and third pause of one request, in percent of the one before.
     pub retry_percent: u32,
     /// True if a release checks the owner in one request, and waits for a second one that deletes the lock.
@@ -253,6 +256,7 @@ impl Policy {
         stays_with_silent_server: false,
         skips_after_failure: false,
         deletes_free_key: false,
+        rejections_max: 0,
         retry_percent: 100,
         compares_before_delete: false,
     };

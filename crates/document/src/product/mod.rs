@@ -43,7 +43,7 @@ pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::SettingText;
 pub use self::syntax::Snippet;
-use crate::model::{Client, Deployment, FaultKind, Feature, Lock, Tokens, Wait};
+use crate::model::{Client, Deployment, FaultKind, Feature, Lock, LossAction, Tokens, Wait};
 use format::advice::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
@@ -111,6 +111,8 @@ pub enum FixedBehavior {
     /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
     /// LockIndex that is sent as a token.
     DeletesFreeKey,
+    /// Sends a rejected renewal eleven times, at the interval of its claims, before it reports the loss.
+    RepeatsRejectedRenewal,
     /// Reads whether it holds the lock, and deletes it with a second request that has no condition.
     ComparesBeforeDelete,
 }
@@ -222,6 +224,7 @@ impl Client<'_> {
                     && self.scenario.worker.iter().any(|worker| worker.send_token != Some(false))
             }
             FixedBehavior::ComparesBeforeDelete => self.worker.release_checks_owner != Some(false),
+            FixedBehavior::RepeatsRejectedRenewal => self.renews && self.on_loss == LossAction::Report,
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

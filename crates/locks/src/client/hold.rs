@@ -45,7 +45,7 @@ impl Client {
     ) {
         let sent = call.map_or(now, |call| call.sent);
         self.ttl = ttl;
-        self.failures = 0;
+        (self.failures, self.rejections_left) = (0, 0);
         self.lease_start = Some(self.anchor_of(sent, now));
         let (from, every) = match self.kind.protocol().grace() {
             Some(_) => (now, Span::ZERO), // The service delays its answer, so the next renewal is sent at once.
@@ -84,15 +84,31 @@ impl Client {
 
     /// Returns true if a holder must not send a renewal, because its lease has ended by its own count.
     pub(super) fn is_too_late_to_renew(&self, now: Now) -> bool {
-        let (Some(_), Some(from)) = (self.held, self.lease_start) else { return false };
-        let has_lease_ended = |clock| match clock {
-            ClockKind::Monotonic => now.mono > from.mono + self.ttl,
-            ClockKind::Wall => now.wall > from.wall + self.ttl,
-        };
         match self.config.policy.renewals_end {
             RenewalsEnd::Never | RenewalsEnd::WithLeaseAfterFailure => false,
-            RenewalsEnd::WithLease(clock) => has_lease_ended(clock),
+            RenewalsEnd::WithLease(clock) => self.held.is_some() && self.has_lease_ended(clock, now),
         }
+    }
+
+    fn has_lease_ended(&self, clock: ClockKind, now: Now) -> bool {
+        self.lease_start.is_some_and(|from| match clock {
+            ClockKind::Monotonic => now.mono > from.mono + self.ttl,
+            ClockKind::Wall => now.wall > from.wall + self.ttl,
+        })
+    }
+
+    /// Handles the rejection of a renewal that the client repeats.
+    pub(super) fn rejected(&mut self, call: &Call, now: Now, out: &mut impl Outbox<ClientTypes>) {
+        self.rejections_left -= 1;
+        if self.rejections_left == 0 && self.has_lease_ended(ClockKind::Wall, now) {
+            return self.lose(EndReason::LeaseGone, out);
+        }
+        let lock = self.config.lock.clone();
+        out.note(Note::RenewalFailed { lock, server: call.server, why: "the lease is gone" });
+        // A client that skips its turn has no interval.
+        let pause =
+            if self.config.policy.tries_once { self.config.policy.retry } else { self.poll_interval() };
+        self.renew_at(now.mono + pause, out);
     }
 
     /// Returns true if this failure of a renewal ends the renewals. A timeout never does: the library would still wait
@@ -232,6 +248,9 @@ impl Client {
         }
         if let Some(request) = self.protocol(now, |protocol, cx| protocol.keep_alive(cx)) {
             self.renewal_errors = 0;
+            if self.rejections_left == 0 && !self.has_lease_ended(ClockKind::Wall, now) {
+                self.rejections_left = self.config.policy.rejections_max;
+            }
             self.call(Purpose::KeepAlive, request, now, out);
         }
         if let Some(until) = self.renews_until() {

@@ -80,6 +80,7 @@ impl ClientConfig {
             failures: 0,
             refusals: 0,
             renewal_errors: 0,
+            rejections_left: 0,
             is_renewing: true,
 
             unanswered_tries: 0,
@@ -156,6 +157,8 @@ pub struct Client {
     refusals: usize,
     /// Number of errors of the current renewal. A timeout counts as one from each server.
     renewal_errors: usize,
+    /// Number of rejections until the current renewal has failed.
+    rejections_left: u32,
     /// False if the client has ended its renewals because the worker shuts down.
     is_renewing: bool,
 
@@ -430,6 +433,9 @@ impl Client {
             Step::LeaseGone => match call {
                 Some(call) if self.held.is_some() && self.config.policy.ignores_loss => {
                     self.failed(call, calls::Failure::Reported("the lease is gone"), now, out);
+                }
+                Some(call) if self.held.is_some() && self.rejections_left > 0 => {
+                    self.rejected(&call, now, out)
                 }
                 _ => self.gone(call.map(|call| call.purpose), now, out),
             },

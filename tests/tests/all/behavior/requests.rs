@@ -135,3 +135,17 @@ fn a_pause_cannot_shrink() {
     let problem = error(text, &[("worker.A.renew.retry_percent", "99")]);
     assert!(problem.contains("retry_percent") && problem.contains("expected 100 to 1000"), "{problem}");
 }
+
+#[test]
+fn node_redlock_works_on_while_it_repeats_a_rejected_renewal() {
+    let aborted = |lock, fault, changes| {
+        let run = contest(lock, "node-redlock", "1h", &[fault], changes);
+        tenths(run.facts.beliefs[0].ended.unwrap().0)
+    };
+    // The renewal is due at 9.398 s.
+    let (one, five) = ("kind = 'redis', ttl = '10s'", "kind = 'redlock', ttl = '10s'");
+    let unlock = "kind = 'force-unlock', at = '5s'";
+    assert_eq!([aborted(one, unlock, &[]), aborted(five, unlock, &[])], [114; 2]);
+    assert_eq!(aborted(one, unlock, &[("worker.A.wait", "{ poll = '60ms' }")]), 100);
+    assert_eq!(aborted(one, "kind = 'pause', on = 'A', at = '5s', for = '10s'", &[]), 150);
+}

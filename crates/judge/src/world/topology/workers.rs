@@ -64,6 +64,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         skips_after_failure: worker.every.is_some() && client.wait == model::Wait::Skip,
         compares_before_delete: client.has(FixedBehavior::ComparesBeforeDelete),
         retry_percent: renew.retry_percent.unwrap_or(100),
+        rejections_max: if client.has(FixedBehavior::RepeatsRejectedRenewal) { 11 } else { 0 },
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }

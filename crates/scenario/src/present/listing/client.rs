@@ -219,6 +219,7 @@ impl Describer<'_> {
                 "never renews a lease that has expired by its wall clock",
             ),
             (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
+            (FixedBehavior::RepeatsRejectedRenewal, "sends a rejected renewal 11 times before it gives up"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
             limits.extend(self.fixed(fixed, text));
