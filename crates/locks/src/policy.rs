@@ -207,6 +207,8 @@ pub struct Policy {
     pub skips_after_failure: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    /// True if a renewal succeeds only if the client has seen the answer to the last successful one.
+    pub renews_by_revision: bool,
     /// Number of rejections after which a renewal has failed, if it began within the lease by the wall clock. The
     /// client then begins another one while that lease lasts. Zero: the first rejection ends the hold.
     pub rejections_max: u32,
@@ -256,6 +258,7 @@ impl Policy {
         stays_with_silent_server: false,
         skips_after_failure: false,
         deletes_free_key: false,
+        renews_by_revision: false,
         rejections_max: 0,
         retry_percent: 100,
         compares_before_delete: false,

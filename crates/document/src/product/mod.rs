@@ -111,6 +111,8 @@ pub enum FixedBehavior {
     /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
     /// LockIndex that is sent as a token.
     DeletesFreeKey,
+    /// Names the last revision that it knows in each renewal, so that all fail after one whose answer was lost.
+    RenewsByRevision,
     /// Sends a rejected renewal eleven times, at the interval of its claims, before it reports the loss.
     RepeatsRejectedRenewal,
     /// Reads whether it holds the lock, and deletes it with a second request that has no condition.
@@ -225,6 +227,7 @@ impl Client<'_> {
             }
             FixedBehavior::ComparesBeforeDelete => self.worker.release_checks_owner != Some(false),
             FixedBehavior::RepeatsRejectedRenewal => self.renews && self.on_loss == LossAction::Report,
+            FixedBehavior::RenewsByRevision => self.renews && self.renew.checks_owner != Some(false),
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

@@ -33,6 +33,8 @@ pub struct Protocol {
     nonce: Option<u64>,
     /// Grant whose lease has no length yet.
     unlimited: Option<(GrantId, Option<Token>)>,
+    /// Number of renewals of the claim that the client knows to have succeeded.
+    revision: u32,
     is_granted: bool,
     is_complete: bool,
     prefetches: bool,
@@ -119,7 +121,10 @@ impl crate::client::ClientProtocol for Protocol {
             // Release the stored claim: it would block every client, including this one, for a
             // whole lease.
             (Purpose::Try(_), Reply::NotEnoughReplicas) => Step::CleanUpAndRetryLater,
-            (Purpose::KeepAlive, Reply::Renewed(true)) => Step::Renewed(cx.policy.ttl),
+            (Purpose::KeepAlive, Reply::Renewed(true)) => {
+                self.revision += 1;
+                Step::Renewed(cx.policy.ttl)
+            }
             (Purpose::KeepAlive, Reply::Renewed(false)) => Step::LeaseGone,
             (Purpose::Release, Reply::IsHeld(true)) => {
                 let delete = request(Request::Delete { lock: cx.lock.clone(), holder: None });
@@ -160,7 +165,9 @@ impl crate::client::ClientProtocol for Protocol {
     fn shorten(&self, ttl: Span, cx: Context<'_>) -> Option<crate::Request> {
         let (lock, owner, at) = (cx.lock.clone(), cx.policy.identity, cx.now.wall);
         let unconditional = !cx.policy.renewal_checks_owner;
-        self.nonce.map(|nonce| request(Request::Renew { lock, nonce, owner, unconditional, ttl, at }))
+        let revision = cx.policy.renews_by_revision.then_some(self.revision);
+        self.nonce
+            .map(|nonce| request(Request::Renew { lock, nonce, owner, unconditional, revision, ttl, at }))
     }
 
     fn prefetches(&self) -> bool {

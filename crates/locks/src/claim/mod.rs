@@ -48,6 +48,9 @@ pub enum Request {
         /// Extends the lease of any claim.
         #[text(skip)]
         unconditional: bool,
+        /// Number of renewals that the claim must have had, if the client names the revision that it knows.
+        #[text(skip)]
+        revision: Option<u32>,
         /// Length of the new lease.
         ttl: Span,
         /// Reading of the client's wall clock when it sent the request.

@@ -24,6 +24,9 @@ pub struct Claim {
     /// False if the client asked for a lock without expiry.
     #[text(skip)]
     pub expires: bool,
+    /// Number of renewals that have named a revision.
+    #[text(skip)]
+    pub revision: u32,
 }
 
 /// Claims by lock name.
@@ -126,16 +129,25 @@ impl ClaimTable {
             Request::Claim { nonce, owner, ttl, at, .. } => {
                 let expires = ttl > Span::ZERO;
                 let deadline = deadline(if expires { ttl } else { UNLIMITED }, at);
-                self.grant(lock, Claim { nonce, holder, owner, token: token(), deadline, expires }, out)
+                self.grant(
+                    lock,
+                    Claim { nonce, holder, owner, token: token(), deadline, expires, revision: 0 },
+                    out,
+                )
             }
-            Request::Renew { nonce, owner, unconditional, ttl, at, .. } => {
+            Request::Renew { nonce, owner, unconditional, revision, ttl, at, .. } => {
                 if let Some(other) = self.0.get(lock).filter(|claim| unconditional && claim.holder != holder)
                 {
                     out.note(Note::RenewedForOther { client: holder, holder: other.holder });
                 }
                 self.renew(
                     lock,
-                    &|claim| unconditional || claim.matches(nonce, owner),
+                    &|claim| {
+                        unconditional
+                            || (claim.matches(nonce, owner)
+                                && revision.is_none_or(|known| known == claim.revision))
+                    },
+                    revision.is_some(),
                     deadline(ttl, at),
                     out,
                 )
@@ -182,6 +194,7 @@ impl ClaimTable {
         &mut self,
         lock: &Key,
         is_valid: &dyn Fn(&Claim) -> bool,
+        names_revision: bool,
         deadline: ClockReading,
         out: &mut ServiceOutput,
     ) -> Reply {
@@ -189,6 +202,7 @@ impl ClaimTable {
             return Reply::Renewed(false);
         };
         claim.deadline = deadline;
+        claim.revision += u32::from(names_revision);
         out.must_persist = true;
         out.note(Note::Renewed { lease: LeaseId(claim.nonce), deadline });
         Reply::Renewed(true)

@@ -122,7 +122,15 @@ impl crate::client::ClientProtocol for Protocol {
         let nonce = self.nonce?;
         self.start_quorum_call(Purpose::KeepAlive);
         let (lock, ttl, at) = (cx.lock.clone(), cx.policy.ttl, cx.now.wall);
-        Some(request(Request::Renew { lock, nonce, owner: None, unconditional: false, ttl, at }))
+        Some(request(Request::Renew {
+            lock,
+            nonce,
+            owner: None,
+            unconditional: false,
+            revision: None,
+            ttl,
+            at,
+        }))
     }
 
     /// Asks all servers, including those that rejected the claim or did not answer: the claim may

@@ -50,6 +50,7 @@ fn renew(nonce: u64) -> Request {
         nonce,
         owner: None,
         unconditional: false,
+        revision: None,
         ttl: ms(500),
         at: Wall::default(),
     }

@@ -75,6 +75,7 @@ fn renew(nonce: u64) -> Request {
         nonce,
         owner: None,
         unconditional: false,
+        revision: None,
         ttl: s(10),
         at: Default::default(),
     }

@@ -149,3 +149,17 @@ fn node_redlock_works_on_while_it_repeats_a_rejected_renewal() {
     assert_eq!(aborted(one, unlock, &[("worker.A.wait", "{ poll = '60ms' }")]), 100);
     assert_eq!(aborted(one, "kind = 'pause', on = 'A', at = '5s', for = '10s'", &[]), 150);
 }
+
+#[test]
+fn nats_cannot_renew_after_a_lost_answer() {
+    let extended = |from: &str, to: &str| {
+        let cut = format!(
+            "kind = 'partition', from = '{from}', to = '{to}', both_ways = false, at = '19s', for = '2s'"
+        );
+        let changes = [POLL, ("worker.A.renew.automatic", "true"), ("worker.A.renew.on_loss", "retry")];
+        let run = contest("kind = 'postgres-row', ttl = '30s'", "nats-kv", "55s", &[&cut], &changes);
+        (extensions(&run), holders(&run)[1].1)
+    };
+    assert_eq!(extended("lock", "A"), (vec![0, 100, 200], 50));
+    assert_eq!(extended("A", "lock"), (vec![0, 100, 255, 355, 455], 55));
+}

@@ -65,6 +65,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         compares_before_delete: client.has(FixedBehavior::ComparesBeforeDelete),
         retry_percent: renew.retry_percent.unwrap_or(100),
         rejections_max: if client.has(FixedBehavior::RepeatsRejectedRenewal) { 11 } else { 0 },
+        renews_by_revision: client.has(FixedBehavior::RenewsByRevision),
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }

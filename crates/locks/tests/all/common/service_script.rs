@@ -105,6 +105,7 @@ impl Language for Names {
                     nonce,
                     owner: None,
                     unconditional: false,
+                    revision: None,
                     ttl: span(word(op, 3)),
                     at,
                 }

@@ -220,6 +220,7 @@ impl Describer<'_> {
             ),
             (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
             (FixedBehavior::RepeatsRejectedRenewal, "sends a rejected renewal 11 times before it gives up"),
+            (FixedBehavior::RenewsByRevision, "cannot renew again after a renewal whose answer is lost"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
             limits.extend(self.fixed(fixed, text));
