@@ -3,6 +3,8 @@
 use format::{Dur, Read};
 use kernel::{ProcessId, Span};
 
+use crate::claim::Namesakes;
+
 /// Instant from which a worker counts its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -207,6 +209,8 @@ pub struct Policy {
     pub skips_after_failure: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    /// Workers whose lock a renewal or a release takes for the client's own.
+    pub namesakes: Namesakes,
     /// True if a renewal succeeds only if the client has seen the answer to the last successful one.
     pub renews_by_revision: bool,
     /// Number of rejections after which a renewal has failed, if it began within the lease by the wall clock. The
@@ -258,6 +262,7 @@ impl Policy {
         stays_with_silent_server: false,
         skips_after_failure: false,
         deletes_free_key: false,
+        namesakes: Namesakes::NONE,
         renews_by_revision: false,
         rejections_max: 0,
         retry_percent: 100,

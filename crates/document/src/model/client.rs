@@ -68,6 +68,13 @@ impl<'a> Client<'a> {
         }
     }
 
+    /// Returns the workers without an `identity` on this worker's host.
+    pub fn on_same_host(&self) -> impl Iterator<Item = &'a Worker> {
+        let host = |worker: &'a Worker| worker.host.as_ref().unwrap_or(&worker.name);
+        let own = host(self.worker);
+        self.scenario.worker.iter().filter(move |other| other.identity.is_none() && host(other) == own)
+    }
+
     /// Returns true if the client hides an answer that the lease is gone, unlike the service's usual client.
     pub(crate) fn hides_loss(&self) -> bool {
         self.on_loss == LossAction::Retry && self.lock.client_defaults().on_loss == LossAction::Report

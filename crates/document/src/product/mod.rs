@@ -111,6 +111,10 @@ pub enum FixedBehavior {
     /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
     /// LockIndex that is sent as a token.
     DeletesFreeKey,
+    /// Checks the owner of a Redis key in a renewal only if it does so in a release.
+    RenewsAsItReleases,
+    /// Renews and releases the row of any worker on its host.
+    OwnsByHostName,
     /// Names the last revision that it knows in each renewal, so that all fail after one whose answer was lost.
     RenewsByRevision,
     /// Sends a rejected renewal eleven times, at the interval of its claims, before it reports the loss.
@@ -228,6 +232,14 @@ impl Client<'_> {
             FixedBehavior::ComparesBeforeDelete => self.worker.release_checks_owner != Some(false),
             FixedBehavior::RepeatsRejectedRenewal => self.renews && self.on_loss == LossAction::Report,
             FixedBehavior::RenewsByRevision => self.renews && self.renew.checks_owner != Some(false),
+            FixedBehavior::OwnsByHostName => {
+                self.lock.is_database() && self.worker.identity.is_none() && self.on_same_host().count() > 1
+            }
+            FixedBehavior::RenewsAsItReleases => {
+                self.lock.release().is_some()
+                    && self.worker.release_checks_owner == Some(false)
+                    && self.renew.checks_owner.is_none()
+            }
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

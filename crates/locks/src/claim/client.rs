@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::Span;
 
 use super::table::UNLIMITED;
-use super::{ClaimRule, Reply, Request};
+use super::{ClaimRule, Namesakes, Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
 use crate::{GrantId, Key, Token};
 
@@ -164,10 +164,11 @@ impl crate::client::ClientProtocol for Protocol {
 
     fn shorten(&self, ttl: Span, cx: Context<'_>) -> Option<crate::Request> {
         let (lock, owner, at) = (cx.lock.clone(), cx.policy.identity, cx.now.wall);
-        let unconditional = !cx.policy.renewal_checks_owner;
+        let (unconditional, namesakes) = (!cx.policy.renewal_checks_owner, cx.policy.namesakes);
         let revision = cx.policy.renews_by_revision.then_some(self.revision);
-        self.nonce
-            .map(|nonce| request(Request::Renew { lock, nonce, owner, unconditional, revision, ttl, at }))
+        self.nonce.map(|nonce| {
+            request(Request::Renew { lock, nonce, owner, namesakes, unconditional, revision, ttl, at })
+        })
     }
 
     fn prefetches(&self) -> bool {
@@ -189,7 +190,11 @@ impl crate::client::ClientProtocol for Protocol {
             _ if self.is_granted && cx.policy.compares_before_delete => Request::Compare { lock, nonce },
             ReleaseRule::Acknowledge if !self.is_granted => return None,
             ReleaseRule::Acknowledge if self.is_complete => Request::Acknowledge { lock, nonce },
-            ReleaseRule::Atomic | ReleaseRule::Acknowledge => Request::Release { lock, nonce, owner },
+            ReleaseRule::Atomic | ReleaseRule::Acknowledge => {
+                // The clean-up after a claim without an answer removes only that claim.
+                let namesakes = if self.is_granted { cx.policy.namesakes } else { Namesakes::NONE };
+                Request::Release { lock, nonce, owner, namesakes }
+            }
             ReleaseRule::CheckThenDelete => Request::Compare { lock, nonce },
             ReleaseRule::Delete => Request::Delete { lock, holder: None },
         }))

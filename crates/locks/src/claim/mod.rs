@@ -20,6 +20,24 @@ use kernel::{ProcessId, Span, Wall};
 
 use crate::{GrantId, Key, Token};
 
+/// Processes that sign their claims with one name, but do not take over each other's. Workers have low ids, so each is
+/// one bit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Namesakes(u64);
+
+impl Namesakes {
+    pub const NONE: Self = Self(0);
+
+    #[must_use]
+    pub fn with(self, process: ProcessId) -> Self {
+        Self(self.0 | 1_u64.unbounded_shl(process.0.into()))
+    }
+
+    fn contains(self, process: ProcessId) -> bool {
+        self.0.unbounded_shr(process.0.into()) & 1 == 1
+    }
+}
+
 /// Request of a client.
 #[derive(Clone, Debug, PartialEq, kernel::TraceText)]
 pub enum Request {
@@ -45,6 +63,9 @@ pub enum Request {
         nonce: u64,
         /// Name of the client, if the claim is not identified by its number.
         owner: Option<ProcessId>,
+        /// Processes whose claims the request takes for its own.
+        #[text(skip)]
+        namesakes: Namesakes,
         /// Extends the lease of any claim.
         #[text(skip)]
         unconditional: bool,
@@ -63,6 +84,9 @@ pub enum Request {
         nonce: u64,
         /// Name of the client, if the claim is not identified by its number.
         owner: Option<ProcessId>,
+        /// Processes whose claims the request takes for its own.
+        #[text(skip)]
+        namesakes: Namesakes,
     },
     /// Removes the message of a queue for good.
     Acknowledge {

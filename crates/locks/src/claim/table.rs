@@ -2,7 +2,7 @@
 
 use kernel::{Map, Mono, ProcessId, Span, Wall};
 
-use super::{Reply, Request};
+use super::{Namesakes, Reply, Request};
 use crate::service::{HeldGrant, ServiceOutput};
 use crate::{ClockReading, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
 
@@ -35,8 +35,12 @@ pub struct ClaimTable(Map<Key, Claim>);
 
 impl Claim {
     /// Returns whether this is the claim that a request refers to.
-    fn matches(&self, nonce: u64, owner: Option<ProcessId>) -> bool {
-        if owner.is_some() { self.owner == owner } else { self.nonce == nonce }
+    fn matches(&self, nonce: u64, owner: Option<ProcessId>, namesakes: Namesakes) -> bool {
+        if owner.is_some() {
+            self.owner == owner
+        } else {
+            self.nonce == nonce || namesakes.contains(self.holder)
+        }
     }
 }
 
@@ -135,7 +139,7 @@ impl ClaimTable {
                     out,
                 )
             }
-            Request::Renew { nonce, owner, unconditional, revision, ttl, at, .. } => {
+            Request::Renew { nonce, owner, namesakes, unconditional, revision, ttl, at, .. } => {
                 if let Some(other) = self.0.get(lock).filter(|claim| unconditional && claim.holder != holder)
                 {
                     out.note(Note::RenewedForOther { client: holder, holder: other.holder });
@@ -144,7 +148,7 @@ impl ClaimTable {
                     lock,
                     &|claim| {
                         unconditional
-                            || (claim.matches(nonce, owner)
+                            || (claim.matches(nonce, owner, namesakes)
                                 && revision.is_none_or(|known| known == claim.revision))
                     },
                     revision.is_some(),
@@ -152,8 +156,8 @@ impl ClaimTable {
                     out,
                 )
             }
-            Request::Release { nonce, owner, .. } => {
-                self.release(lock, holder, &|claim| claim.matches(nonce, owner), out)
+            Request::Release { nonce, owner, namesakes, .. } => {
+                self.release(lock, holder, &|claim| claim.matches(nonce, owner, namesakes), out)
             }
             Request::Acknowledge { nonce, .. } => {
                 let released = self.release(lock, holder, &|claim| claim.nonce == nonce, out);

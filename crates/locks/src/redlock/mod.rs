@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use kernel::Span;
 
-use crate::claim::{Reply, Request};
+use crate::claim::{Namesakes, Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, QuorumCall, QuorumResult, Step, Vote};
 use crate::{GrantId, Key, Wait};
 
@@ -126,6 +126,7 @@ impl crate::client::ClientProtocol for Protocol {
             lock,
             nonce,
             owner: None,
+            namesakes: Namesakes::NONE,
             unconditional: false,
             revision: None,
             ttl,
@@ -138,7 +139,12 @@ impl crate::client::ClientProtocol for Protocol {
     fn release_request(&mut self, cx: Context<'_>) -> Option<crate::Request> {
         let nonce = self.nonce.take()?;
         self.start_quorum_call(Purpose::Release);
-        Some(request(Request::Release { lock: cx.lock.clone(), nonce, owner: None }))
+        Some(request(Request::Release {
+            lock: cx.lock.clone(),
+            nonce,
+            owner: None,
+            namesakes: Namesakes::NONE,
+        }))
     }
 
     fn put(&self, _key: Key, _value: u64) -> Option<crate::Request> {

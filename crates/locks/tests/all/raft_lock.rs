@@ -2,7 +2,7 @@
 //! and workers that run next to a member.
 
 use kernel::{Mono, ProcessId, Span, Wall};
-use locks::claim::{self, Reply, Request};
+use locks::claim::{self, Namesakes, Reply, Request};
 use locks::raft_lock::RaftLock;
 use locks::{AnyReplica, ClientKind, EndReason, Freed, Policy, Wait};
 use raft::Reads;
@@ -49,6 +49,7 @@ fn renew(nonce: u64) -> Request {
         lock: "job".into(),
         nonce,
         owner: None,
+        namesakes: Namesakes::NONE,
         unconditional: false,
         revision: None,
         ttl: ms(500),
@@ -56,7 +57,7 @@ fn renew(nonce: u64) -> Request {
     }
 }
 fn release(nonce: u64) -> Request {
-    Request::Release { lock: "job".into(), nonce, owner: None }
+    Request::Release { lock: "job".into(), nonce, owner: None, namesakes: Namesakes::NONE }
 }
 fn look() -> Request {
     Request::Query { lock: "job".into(), at: Wall::default() }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use kernel::{ProcessId, Span};
-use locks::claim::{self, Reply, Request};
+use locks::claim::{self, Namesakes, Reply, Request};
 use locks::copies::{Acknowledgement, Config, Copies, Restart};
 use locks::redis::Redis;
 use locks::service;
@@ -74,6 +74,7 @@ fn renew(nonce: u64) -> Request {
         lock: "job".into(),
         nonce,
         owner: None,
+        namesakes: Namesakes::NONE,
         unconditional: false,
         revision: None,
         ttl: s(10),
@@ -81,7 +82,7 @@ fn renew(nonce: u64) -> Request {
     }
 }
 fn release(nonce: u64) -> Request {
-    Request::Release { lock: "job".into(), nonce, owner: None }
+    Request::Release { lock: "job".into(), nonce, owner: None, namesakes: Namesakes::NONE }
 }
 fn look() -> Request {
     Request::Query { lock: "job".into(), at: Default::default() }

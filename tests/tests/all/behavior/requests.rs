@@ -125,7 +125,7 @@ fn the_pauses_of_azure_grow() {
     let blob =
         |outage, changes| renewed("kind = 'postgres-row', ttl = '60s'", "azure-blob-lease", outage, changes);
     let (usual, quick) = ([renews], [renews, ("worker.A.renew.retry", "1s")]);
-    assert_eq!([blob("20s", &usual), blob("40s", &usual), blob("40s", &quick)], [Some(380), None, Some(417)]);
+    assert_eq!([blob("20s", &usual), blob("40s", &usual), blob("40s", &quick)], [Some(380), None, Some(418)]);
 }
 
 #[test]
@@ -145,7 +145,9 @@ fn node_redlock_works_on_while_it_repeats_a_rejected_renewal() {
     // The renewal is due at 9.398 s.
     let (one, five) = ("kind = 'redis', ttl = '10s'", "kind = 'redlock', ttl = '10s'");
     let unlock = "kind = 'force-unlock', at = '5s'";
-    assert_eq!([aborted(one, unlock, &[]), aborted(five, unlock, &[])], [114; 2]);
+    assert_eq!(aborted(one, unlock, &[]), 114);
+    // The request of 10.9 s is the first to arrive.
+    assert_eq!(aborted(five, "kind = 'partition', from = 'A', to = 'lock', at = '5s', for = '5.5s'", &[]), 129);
     assert_eq!(aborted(one, unlock, &[("worker.A.wait", "{ poll = '60ms' }")]), 100);
     assert_eq!(aborted(one, "kind = 'pause', on = 'A', at = '5s', for = '10s'", &[]), 150);
 }
@@ -160,6 +162,61 @@ fn nats_cannot_renew_after_a_lost_answer() {
         let run = contest("kind = 'postgres-row', ttl = '30s'", "nats-kv", "55s", &[&cut], &changes);
         (extensions(&run), holders(&run)[1].1)
     };
-    assert_eq!(extended("lock", "A"), (vec![0, 100, 200], 50));
-    assert_eq!(extended("A", "lock"), (vec![0, 100, 255, 355, 455], 55));
+    assert_eq!(extended("lock", "A"), (vec![0, 100, 200], 51));
+    assert_eq!(extended("A", "lock"), (vec![0, 100, 255, 355, 455], 56));
+}
+
+const ONE_HOST: [(&str, &str); 2] = [("worker.A.host", "app"), ("worker.B.host", "app")];
+
+#[test]
+fn shedlock_releases_the_row_of_a_process_on_its_host() {
+    let late = |changes: &[(&str, &str)]| {
+        contest(
+            "kind = 'postgres-row', ttl = '30s'",
+            "shedlock",
+            "40s",
+            &[],
+            &[&[POLL, ("duration", "50s"), ("worker.C.start", "35.5s")], changes].concat(),
+        )
+    };
+    let shared = late(&ONE_HOST);
+    assert_eq!(
+        (deletions(&shared), holders(&shared)),
+        (vec![("B", "A")], vec![("A", 0), ("B", 31), ("C", 40)])
+    );
+    let named = [ONE_HOST[0], ONE_HOST[1], ("worker.A.identity", "a"), ("worker.B.identity", "b")];
+    for changes in [&[][..], &named] {
+        assert_eq!(holders(&late(changes)), [("A", 0), ("B", 31)]);
+    }
+}
+
+#[test]
+fn shedlock_extends_the_lock_of_the_next_holder() {
+    let extended = |kind: &str, client, changes: &[(&str, &str)]| {
+        let only_a_renews = [
+            POLL,
+            ("worker.A.renew.automatic", "true"),
+            ("worker.B.renew.automatic", "false"),
+            ("worker.C.start", "170s"),
+        ];
+        let unlock = ["kind = 'force-unlock', at = '5.5s'"];
+        let run = contest(
+            &format!("kind = '{kind}', ttl = '30s'"),
+            client,
+            "40s",
+            &unlock,
+            &[&only_a_renews, changes].concat(),
+        );
+        assert_eq!(holders(&run)[1], ("B", 6));
+        run.facts.leases[1].deadlines.len() - 1
+    };
+    let safe_update = [("worker.A.release_checks_owner", "true")];
+    assert_eq!([extended("redis", "shedlock", &[]), extended("redis", "shedlock", &safe_update)], [2, 0]);
+    for client in ["shedlock", "shedlock-mongodb"] {
+        assert_eq!(
+            [extended("postgres-row", client, &ONE_HOST), extended("postgres-row", client, &[])],
+            [2, 0],
+            "{client}"
+        );
+    }
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use kernel::{Plan, ProcessId, Span};
+use locks::claim::Namesakes;
 use locks::{ClockKind, Feature, HolderQuery, LostClaim, Policy, RenewalsEnd};
 
 use super::service::Service;
@@ -45,7 +46,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         gives_up_on_disconnect: renew.on_disconnect == Some(model::DisconnectAction::GiveUp),
         reconnects: renew.reconnects.unwrap_or(0),
         attempts_max: renew.attempts,
-        renewal_checks_owner: renew.checks_owner.unwrap_or(true),
+        renewal_checks_owner: renew.checks_owner.unwrap_or(!client.has(FixedBehavior::RenewsAsItReleases)),
         renews_in_shutdown: renew.during_shutdown.unwrap_or(true),
         release_checks_owner: worker.release_checks_owner.unwrap_or(!scenario.lock.has(Feature::NamedNodes)),
         has_new_identity: worker.has_new_identity(),
@@ -66,6 +67,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         retry_percent: renew.retry_percent.unwrap_or(100),
         rejections_max: if client.has(FixedBehavior::RepeatsRejectedRenewal) { 11 } else { 0 },
         renews_by_revision: client.has(FixedBehavior::RenewsByRevision),
+        namesakes: Namesakes::NONE,
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }
@@ -204,7 +206,16 @@ fn clients(
     process: ProcessId,
     locks: &[String],
 ) -> Vec<Rc<locks::ClientConfig>> {
-    let policy = Policy { identity: identity(scenario, topology, worker), ..policy(scenario, worker) };
+    let client = Client::of(scenario, worker);
+    let mut namesakes = Namesakes::NONE;
+    if client.has(FixedBehavior::OwnsByHostName) {
+        namesakes = client
+            .on_same_host()
+            .filter_map(|other| topology.process(&other.name))
+            .fold(namesakes, Namesakes::with);
+    }
+    let policy =
+        Policy { identity: identity(scenario, topology, worker), namesakes, ..policy(scenario, worker) };
     let requested = scenario.lock_of(worker);
     let service = Service::new(&requested, topology).seen_from(process, &scenario.network, topology);
     locks.iter().map(|lock| service.client(process, lock.as_str().into(), policy)).collect()

@@ -104,6 +104,7 @@ impl Language for Names {
                     lock,
                     nonce,
                     owner: None,
+                    namesakes: claim::Namesakes::NONE,
                     unconditional: false,
                     revision: None,
                     ttl: span(word(op, 3)),
@@ -111,7 +112,13 @@ impl Language for Names {
                 }
                 .into()
             }
-            "release" => claim::Request::Release { lock, nonce: client().0, owner: None }.into(),
+            "release" => claim::Request::Release {
+                lock,
+                nonce: client().0,
+                owner: None,
+                namesakes: claim::Namesakes::NONE,
+            }
+            .into(),
             "look" => claim::Request::Query { lock, at: client().1 }.into(),
             "try" => {
                 let nonce = client().0;

@@ -39,6 +39,10 @@ pub(super) fn behaviour(document: &Document, client: &Client<'_>, lines: &[Line]
             describer
                 .fixed(FixedBehavior::DeletesFreeKey, "deletes the free key, which resets its LockIndex"),
         );
+        all.extend(
+            describer
+                .fixed(FixedBehavior::OwnsByHostName, "counts as one owner with the workers on its host"),
+        );
         all.extend(describer.least_hold());
         all.extend(describer.wait());
         all.extend(describer.token());
@@ -221,6 +225,7 @@ impl Describer<'_> {
             (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
             (FixedBehavior::RepeatsRejectedRenewal, "sends a rejected renewal 11 times before it gives up"),
             (FixedBehavior::RenewsByRevision, "cannot renew again after a renewal whose answer is lost"),
+            (FixedBehavior::RenewsAsItReleases, "also renews the lease of another holder"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
             limits.extend(self.fixed(fixed, text));
