@@ -38,6 +38,8 @@ pub(super) enum Target {
     Every,
     /// `renew.first`.
     First,
+    /// `renew.max_duration`: the longest lease of the product, less this value. It also limits a stated one.
+    MaxDuration,
 }
 
 impl Defaults {
@@ -88,6 +90,12 @@ pub(super) fn fill(worker: &mut Worker, preset: Preset, lock: &Lock) {
             Target::Margin => &mut worker.margin,
             Target::Every => &mut worker.renew.get_or_insert_default().every,
             Target::First => &mut worker.renew.get_or_insert_default().first,
+            Target::MaxDuration => {
+                let limit = Dur(preset.ttl_max().unwrap_or_default().saturating_sub(value.0));
+                let stated = &mut worker.renew.get_or_insert_default().max_duration;
+                *stated = Some(stated.map_or(limit, |stated| stated.min(limit)));
+                continue;
+            }
         };
         key.get_or_insert(value);
     }

@@ -184,9 +184,15 @@ fn sqs_extends_a_message_for_twelve_hours_and_no_setting_changes_that() {
           { name = "A", client = "sqs-consumer", renew.automatic = true, wait.poll = "1m", program = [{ acquire = "m" }, { work = "13h" }, { release = "m" }] },
           { name = "B", extends = "A", start = "1s" },
         ]"#;
-    let second = run(text, &[]).facts.leases[1].granted.since(kernel::SimTime::ZERO);
-    let [least, most] = ["12h", "731m"].map(|text| text.parse::<Dur>().unwrap().0);
-    assert!((least..=most).contains(&second), "{second}");
+    let expiry = |changes| run(text, changes).facts.leases[0].ended.unwrap().0.as_micros() / 60_000_000;
+    // With an extension every 7 min, the one at 714 min would reach beyond the 720.
+    let every = ("worker.A.renew.every", "7m");
+    let (usual, longer, shorter) = (
+        [every],
+        [every, ("worker.A.renew.max_duration", "13h")],
+        [every, ("worker.A.renew.max_duration", "1h")],
+    );
+    assert_eq!([expiry(&usual), expiry(&longer), expiry(&shorter)], [717, 717, 66]);
     let document = untitled(text, &[]);
     assert!(document.remedy(&document.scenario().unwrap(), RemedyKind::RenewLonger, None).is_none());
 }
