@@ -113,12 +113,14 @@ impl Linter<'_> {
             GiveUp::After(after) if after.0 < ttl => (after.0, "stops"),
             _ => (ttl, "its lease ends"),
         };
+        // TCP repeats a lost request in time, but a refused one still waits for its retry.
+        let (timeout, how) =
+            if retransmit && timeout >= stop { (Span::ZERO, "refused") } else { (timeout, "lost") };
         let second = Span::from_micros([every, timeout, retry].map(Span::as_micros).iter().sum());
-        let is_retransmitted_in_time = retransmit && timeout >= stop;
-        if second >= stop && !is_retransmitted_in_time {
+        if second >= stop {
             let path = Path::worker(name, WorkerKey::RENEW_EVERY);
             let text = format!(
-                "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and {ends} after {}.",
+                "One {how} renewal is enough to lose the lock: {name} sends the next one {} after its last success, and {ends} after {}.",
                 length(second),
                 length(stop)
             );
