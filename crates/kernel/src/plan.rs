@@ -87,6 +87,7 @@ pub struct Plan<M: Machine> {
     pub(crate) all_links: LinkSpec,
     pub(crate) retransmissions: Vec<(HostId, HostId, Span)>,
     pub(crate) close_retransmission: Span,
+    pub(crate) reset_connection: Option<u64>,
     pub(crate) host_connections: Range<u64>,
     pub(crate) probe_relays: Vec<ProcessId>,
     pub(crate) monitors: Monitors,
@@ -113,6 +114,7 @@ impl<M: Machine> Plan<M> {
             all_links: LinkSpec::default(),
             retransmissions: Vec::new(),
             close_retransmission: Span::ZERO,
+            reset_connection: None,
             host_connections: 0..0,
             probe_relays: Vec::new(),
             monitors: Monitors::default(),
@@ -159,6 +161,12 @@ impl<M: Machine> Plan<M> {
     /// it leaves when the partition ends, if that is less than `limit` after the close.
     pub fn retransmit_closes(&mut self, limit: Span) {
         self.close_retransmission = limit;
+    }
+
+    /// Closes a connection with this number when a partition refuses a message from its peer to its owner. The owner's
+    /// host would retransmit its unacknowledged request, and get a reset.
+    pub fn reset_on_refusal(&mut self, number: u64) {
+        self.reset_connection = Some(number);
     }
 
     /// Makes the connections with these numbers lead to the peer's host instead of the peer. Such a connection

@@ -43,7 +43,7 @@ pub mod service;
 mod standbys;
 pub mod zookeeper;
 
-pub use client::{Client, ClientConfig, ClientTimer, ClientTypes, majority};
+pub use client::{CLIENT_CONNECTION, Client, ClientConfig, ClientTimer, ClientTypes, majority};
 pub use kinds::*;
 pub use names::{EntrySummary, Logged};
 pub use note::{Acquired, ClockReading, DeadlineBasis, EndReason, Freed, Granted, Note, ServerNote};

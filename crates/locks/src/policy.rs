@@ -209,6 +209,8 @@ pub struct Policy {
     pub skips_after_failure: bool,
     /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
     pub deletes_free_key: bool,
+    /// True if the requests that wait for an answer fail when their connection is closed.
+    pub notices_close: bool,
     /// Workers whose lock a renewal or a release takes for the client's own.
     pub namesakes: Namesakes,
     /// True if a renewal succeeds only if the client has seen the answer to the last successful one.
@@ -262,6 +264,7 @@ impl Policy {
         stays_with_silent_server: false,
         skips_after_failure: false,
         deletes_free_key: false,
+        notices_close: false,
         namesakes: Namesakes::NONE,
         renews_by_revision: false,
         rejections_max: 0,

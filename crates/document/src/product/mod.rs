@@ -111,6 +111,8 @@ pub enum FixedBehavior {
     /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
     /// LockIndex that is sent as a token.
     DeletesFreeKey,
+    /// Fails a request at once when its connection is closed, and so does not wait for its long timeout.
+    NoticesClosedConnection,
     /// Checks the owner of a Redis key in a renewal only if it does so in a release.
     RenewsAsItReleases,
     /// Renews and releases the row of any worker on its host.
@@ -240,6 +242,7 @@ impl Client<'_> {
                     && self.worker.release_checks_owner == Some(false)
                     && self.renew.checks_owner.is_none()
             }
+            FixedBehavior::NoticesClosedConnection => self.retransmit,
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

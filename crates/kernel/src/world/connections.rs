@@ -201,6 +201,21 @@ impl<M: Machine> World<M> {
         }
     }
 
+    /// Closes the owner's connection to a peer whose message was refused, if the plan says so.
+    pub(super) fn reset_connection(
+        &mut self,
+        owner: ProcessId,
+        peer: ProcessId,
+        at: SimTime,
+        cause: RecordId,
+    ) {
+        let reset = (owner, peer, self.static_plan.reset_connection);
+        if let Some(place) = self.ends.iter().position(|end| (end.owner, end.peer, Some(end.number)) == reset)
+        {
+            self.schedule_close(place, at, cause);
+        }
+    }
+
     /// Removes ends of a process.
     fn remove_ends(&mut self, owner: ProcessId, is_removed: impl Fn(&End) -> bool) {
         let mono = self.mono_of(owner);

@@ -118,7 +118,10 @@ impl<M: Machine> World<M> {
                 self.post(at, envelope.clone());
                 self.post(again, envelope);
             }
-            Delivery::Refused(at) => self.post(at, Envelope { refused: true, ..envelope }),
+            Delivery::Refused(at) => {
+                self.post(at, Envelope { refused: true, ..envelope });
+                self.reset_connection(to, from, at, sent);
+            }
             Delivery::Lost | Delivery::Cut => {}
         }
     }

@@ -66,6 +66,7 @@ struct StaticPlan<M: Machine> {
     /// Processes that share their faults.
     joined: Vec<ProcessId>,
     close_retransmission: crate::Span,
+    reset_connection: Option<u64>,
     seed: u64,
     horizon: SimTime,
     /// Machines as planned, before their first start.
@@ -180,6 +181,7 @@ impl<M: Machine> World<M> {
             all_links,
             retransmissions,
             close_retransmission,
+            reset_connection,
             host_connections,
             probe_relays,
             monitors,
@@ -217,6 +219,7 @@ impl<M: Machine> World<M> {
             sender_incarnation: 0,
             static_plan: Rc::new(StaticPlan {
                 close_retransmission,
+                reset_connection,
                 seed,
                 horizon,
                 initial_machines: initial_machines.into(),

@@ -9,8 +9,8 @@ use crate::{ClientEvent, EndReason, LostClaim, Msg, Note, Policy, Reply, Request
 pub(crate) const KEEPALIVE: Keepalive =
     Keepalive { idle: Span::from_secs(7_200), interval: Span::from_secs(75), count: 9 };
 
-/// Number of the connections that holders watch. A server closes all of them at once.
-pub(crate) const CLIENT_CONNECTION: u64 = u64::MAX;
+/// Number of the connections that clients watch. A server closes all of them at once.
+pub const CLIENT_CONNECTION: u64 = u64::MAX;
 
 /// Number of times that each server is asked to release the lock.
 const RELEASE_ROUNDS: usize = 2;
@@ -153,15 +153,14 @@ impl Client {
         let server = call.server;
         self.apply_step(step, Some(call), now, out);
         self.arm_overdue(out);
-        if (self.config.policy.gives_up_on_disconnect || self.config.policy.backoff.is_some())
-            && self.held.is_some()
-            && self.connected_to.replace(server) != Some(server)
-        {
+        let Policy { gives_up_on_disconnect, backoff, notices_close, .. } = self.config.policy;
+        let watches = notices_close || (self.held.is_some() && (gives_up_on_disconnect || backoff.is_some()));
+        if watches && self.connected_to.replace(server) != Some(server) {
             out.connect(server, CLIENT_CONNECTION, KEEPALIVE);
         }
     }
 
-    /// Handles a closed connection, if it is the one that the holder uses.
+    /// Handles the end of the connection that the client watches.
     pub(super) fn server_disconnected(
         &mut self,
         server: ProcessId,
@@ -176,6 +175,23 @@ impl Client {
                 self.renew_at(now.mono + self.config.policy.retry, out); // Stands for the attempt to reconnect.
             }
         }
+        if self.config.policy.notices_close {
+            self.fail_calls_to(server, now, out);
+        }
+    }
+
+    fn fail_calls_to(&mut self, server: ProcessId, now: Now, out: &mut impl Outbox<ClientTypes>) {
+        let sent_before = self.next_id;
+        while let Some(index) =
+            self.calls.iter().position(|call| call.server == server && call.id < sent_before)
+        {
+            let call = self.calls.remove(index);
+            // A claim may have been carried out. Other requests can simply be repeated.
+            let failure =
+                if matches!(call.purpose, Purpose::Try(_)) { Failure::Timeout } else { Failure::Refused };
+            self.failed(call, failure, now, out);
+        }
+        self.arm_overdue(out);
     }
 
     /// Counts servers that have closed or refused a holder's connection. Returns true if the holder gives up.

@@ -22,7 +22,8 @@ use crate::{
     ClientEvent, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request, Token, Wait,
 };
 
-pub(crate) use self::calls::{CLIENT_CONNECTION, KEEPALIVE};
+pub use self::calls::CLIENT_CONNECTION;
+pub(crate) use self::calls::KEEPALIVE;
 pub(crate) use self::protocol::{AcquirePhase, ClientProtocol, Context, Purpose, Step};
 pub use self::quorum_call::majority;
 pub(crate) use self::quorum_call::{QuorumCall, QuorumResult, Vote};
@@ -171,7 +172,7 @@ pub struct Client {
     first_attempt: Option<Now>,
     /// Start of the current attempt.
     attempt_start: Mono,
-    /// Server whose connection a holder watches.
+    /// Server whose connection the client watches.
     connected_to: Option<ProcessId>,
     /// Time of the next attempt to reconnect, and the back-off after it. `None`: the client is connected.
     reconnect: Option<(Mono, Span)>,

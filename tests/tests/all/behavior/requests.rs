@@ -147,7 +147,10 @@ fn node_redlock_works_on_while_it_repeats_a_rejected_renewal() {
     let unlock = "kind = 'force-unlock', at = '5s'";
     assert_eq!(aborted(one, unlock, &[]), 114);
     // The request of 10.9 s is the first to arrive.
-    assert_eq!(aborted(five, "kind = 'partition', from = 'A', to = 'lock', at = '5s', for = '5.5s'", &[]), 129);
+    assert_eq!(
+        aborted(five, "kind = 'partition', from = 'A', to = 'lock', at = '5s', for = '5.5s'", &[]),
+        129
+    );
     assert_eq!(aborted(one, unlock, &[("worker.A.wait", "{ poll = '60ms' }")]), 100);
     assert_eq!(aborted(one, "kind = 'pause', on = 'A', at = '5s', for = '10s'", &[]), 150);
 }
@@ -219,4 +222,13 @@ fn shedlock_extends_the_lock_of_the_next_holder() {
             "{client}"
         );
     }
+}
+
+#[test]
+fn a_closed_connection_ends_the_wait_for_an_answer() {
+    // The answer to the first renewal is due to leave at 15.001 s.
+    let reset =
+        ["kind = 'partition', mode = 'refused', from = 'A', to = 'lock', at = '15000.5ms', for = '100ms'"];
+    let run = contest("kind = 'message-queue'", "bullmq", "1h", &reset, &[]);
+    assert_eq!((&extensions(&run)[..3], holders(&run)), (&[0, 150, 160][..], vec![("A", 0)]));
 }

@@ -68,6 +68,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         rejections_max: if client.has(FixedBehavior::RepeatsRejectedRenewal) { 11 } else { 0 },
         renews_by_revision: client.has(FixedBehavior::RenewsByRevision),
         namesakes: Namesakes::NONE,
+        notices_close: client.has(FixedBehavior::NoticesClosedConnection),
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
     }
 }
@@ -92,7 +93,11 @@ fn schedule(topology: &Topology, worker: &model::Worker) -> Option<Schedule> {
 pub(super) fn retransmissions(scenario: &Scenario, topology: &Topology, plan: &mut Plan<Actor>) {
     for member in topology.group(Group::Workers) {
         let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
-        if let Client { retransmit: true, timeout, .. } = Client::of(scenario, worker) {
+        let client = Client::of(scenario, worker);
+        if client.has(FixedBehavior::NoticesClosedConnection) {
+            plan.reset_on_refusal(locks::CLIENT_CONNECTION);
+        }
+        if let Client { retransmit: true, timeout, .. } = client {
             for server in topology.group(Group::LockService) {
                 plan.retransmit(member.host, server.host, timeout);
                 plan.retransmit(server.host, member.host, timeout);
