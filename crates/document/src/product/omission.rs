@@ -112,7 +112,7 @@ impl Client<'_> {
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
     /// service, a "transaction-lock" and "writes-in-transaction" under it, "unconfirmed-reads" of a leader, a fence with a
     /// "deleted-token", a "stream", "regions", "copies" on further servers, an "assumed-lag" of these,
-    /// "timeless-checks" in all its stores, "work-after-renewals", or "long-work" that also outlasts the last lease.
+    /// "timeless-checks" in all its stores, or "long-work" that also outlasts the last lease.
     pub fn is_on(&self, key: &str) -> bool {
         let store = &self.scenario.store;
         match key {
@@ -129,6 +129,7 @@ impl Client<'_> {
             "copies" => self.lock.nodes().len() > 1,
             "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
             "worker.every" => self.worker.every.is_some(),
+            "worker.stop_delay" => self.worker.stop_delay.is_some(),
             "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
@@ -143,9 +144,6 @@ impl Client<'_> {
             "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => FaultOn::all_of(self.scenario).into_iter().any(can_cut_off),
             "long-work" => self.outlasted_renewals().is_some(),
-            "work-after-renewals" => {
-                self.renews && self.renew.max_duration.is_some_and(|most| self.work_under_lock() > most.0)
-            }
             "regions" => self.lock.has_regions(),
             "stream" => store.iter().any(|store| store.properties().check == StoreCheck::Offset),
             _ => false,

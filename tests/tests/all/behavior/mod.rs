@@ -27,8 +27,8 @@ mod second_acquire;
 mod sentinels;
 mod shutdowns;
 mod standbys;
-mod unstated_standby;
 mod supervised_work;
+mod unstated_standby;
 mod zookeeper;
 
 use document::Document;
