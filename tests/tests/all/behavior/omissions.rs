@@ -20,6 +20,7 @@ store = [{ name = "data", kind = "versioned-row" }]
 name = "A"
 client = "azure-blob-lease"
 wait = { poll = "1s" }
+renew = { retry = "500ms" }
 on_rejected_write = "restart"
 program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "2s" }, { write = "data" }] }, { release = "job" }]
 
