@@ -267,7 +267,7 @@ pub struct Renew {
     /// Renews the lease until the worker releases the lock. Default: true. If false, the worker must
     /// finish before its lease expires. The holder of an advisory lock tests its connection instead, by default only if `every` is set.
     pub automatic: Option<bool>,
-    /// Clock with which the client schedules its renewals. Default: "monotonic".
+    /// Clock with which the client schedules its renewals. A wall clock that jumps past `max_duration` also ends them. Default: "monotonic".
     pub schedule: Option<ClockKind>,
     /// Makes the client wait for the answer to a renewal, until `timeout`, before it checks whether to
     /// give up the lock. Default: false.

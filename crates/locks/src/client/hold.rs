@@ -1,7 +1,7 @@
 //! The held lock: renewal, stop time and jeopardy.
 
 use crate::RenewalsEnd;
-use kernel::{Mono, Now, Outbox, Span};
+use kernel::{Mono, Now, Outbox, Span, Wall};
 
 use super::calls::{Call, Failure};
 use super::{Client, ClientState, ClientTimer, ClientTypes, Purpose};
@@ -22,6 +22,8 @@ pub(super) struct Held {
     pub(super) in_jeopardy: bool,
     /// The renewals have failed for good. The client only asks whether it still holds the lock.
     pub(super) only_monitors: bool,
+    /// Reading of the wall clock when the client learned of the grant.
+    since: Wall,
 }
 
 impl Client {
@@ -71,6 +73,12 @@ impl Client {
     /// Returns the time from which on a holder does not renew, if its policy has one.
     fn renews_until(&self) -> Option<Mono> {
         self.held.and(self.config.policy.renews_for).map(|span| self.held_since + span)
+    }
+
+    /// Returns true if the client times its renewals by the wall clock, and that has passed their end.
+    fn has_wall_clock_ended_renewals(&self, now: Now) -> bool {
+        let (Some(held), Some(span)) = (self.held, self.config.policy.renews_for) else { return false };
+        self.config.policy.schedule == ClockKind::Wall && now.wall >= held.since + span
     }
 
     /// Tells the client that its worker was asked to stop. A holder ends its renewals if the policy says so.
@@ -198,7 +206,8 @@ impl Client {
             return self.abandon_try(now, out);
         }
         let stop = self.stop_reading();
-        self.held = Some(Held { grant, token, stop, in_jeopardy: false, only_monitors: false });
+        self.held =
+            Some(Held { grant, token, stop, in_jeopardy: false, only_monitors: false, since: now.wall });
         (self.state, self.first_attempt) = (ClientState::Holding, None);
         if self.config.policy.renews_for.is_some_and(|span| span < self.config.policy.renew_every) {
             self.renew_at(now.mono + self.config.policy.renew_every, out);
@@ -216,12 +225,17 @@ impl Client {
         }
         if let Some(first) = self.config.policy.renew_first {
             self.renew_at(self.held_since + first, out);
+            if self.config.policy.schedule == ClockKind::Wall {
+                self.renewal_due = Some(now.wall + (self.held_since + first).since(now.mono));
+            }
         }
         self.check_stop_time(now, out);
     }
 
     pub(super) fn send_renewal(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
-        if self.renews_until().is_some_and(|until| now.mono >= until) {
+        if self.renews_until().is_some_and(|until| now.mono >= until)
+            || self.has_wall_clock_ended_renewals(now)
+        {
             return self.stop_renewing(now, out);
         }
         if self.held.is_some_and(|held| held.only_monitors) {

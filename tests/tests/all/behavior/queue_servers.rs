@@ -61,6 +61,29 @@ fn a_consumer_whose_clock_is_behind_has_a_shorter_delivery() {
 }
 
 #[test]
+fn renewals_follow_the_wall_clock_of_the_consumer() {
+    let long_job = [
+        ("duration", "200s"),
+        (
+            "worker.A.program",
+            "[{ acquire = 'job' }, { work = '60s' }, { write = 'db' }, { release = 'job' }]",
+        ),
+    ];
+    let monotonic = [long_job[0], long_job[1], ("worker.A.renew.schedule", "monotonic")];
+    // Kafka's consumer leaves its group when its clock has passed max.poll.interval.ms.
+    for (client, by, expected) in [
+        ("bullmq", "-1m", 1),
+        ("bullmq", "10m", 0),
+        ("kafka-consumer", "-1m", 1),
+        ("kafka-consumer", "10m", 1),
+    ] {
+        let jump = format!("kind = 'clock-jump', on = 'A', at = '2s', by = '{by}'");
+        assert_eq!(duplicates(client, &long_job, &jump), expected, "{client}, {by}");
+        assert_eq!(duplicates(client, &monotonic, &jump), 0, "{client}, {by}");
+    }
+}
+
+#[test]
 fn keys_without_an_effect_are_refused() {
     let text = QUEUE.replace("CLIENT", "celery");
     for (key, value) in [("lock.lag", "1s"), ("lock.down_after", "1s"), ("lock.clock", "wall")] {

@@ -64,6 +64,7 @@ const EFFECTS: &[(&str, Keys)] = &[
     ("MultiRegionConsistency", &[("lock.consistency", "strong")]),
     ("min-replicas-to-write 1", &[("lock.min_replicas", "1")]),
     ("transaction.partition.verification.enable=true", &[("store.data.verify_transactions", "true")]),
+    ("CONFIG SET appendonly and appendfsync", &[("lock.persistence", "always")]),
     ("Identity", OWN_NAME),
     ("withOwnerName", OWN_NAME),
     ("org.quartz.scheduler.instanceId = AUTO", OWN_NAME),
