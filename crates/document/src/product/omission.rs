@@ -4,7 +4,7 @@ use format::LockKey;
 
 use super::{FixedBehavior, includes};
 use crate::model::{
-    Client, Crash, Deployment, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, StoreCheck,
+    Client, Crash, Deployment, Fault, FaultKind, Pause, PowerOff, Reads, Scenario, Store, StoreCheck,
     requires_tokens,
 };
 
@@ -112,7 +112,7 @@ impl Client<'_> {
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
     /// service, a "transaction-lock" and "writes-in-transaction" under it, "unconfirmed-reads" of a leader, a fence with a
     /// "deleted-token", a "stream", "regions", "copies" on further servers, an "assumed-lag" of these,
-    /// "timeless-checks" in all its stores, or "long-work" that also outlasts the last lease.
+    /// a "store", a result that an "early-expiry" could change, or "long-work" that also outlasts the last lease.
     pub fn is_on(&self, key: &str) -> bool {
         let store = &self.scenario.store;
         match key {
@@ -135,12 +135,16 @@ impl Client<'_> {
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
             "unconfirmed-reads" => self.lock.confirmation().is_some_and(|reads| reads != Reads::ReadIndex),
             "fence" => store.iter().any(requires_tokens),
-            // Such a store cannot tell a lease that ends early from a holder that is late.
-            "timeless-checks" => {
-                let mut checks = store.iter().map(|store| (store.checks_nothing(), store.properties().check));
-                !store.is_empty()
-                    && checks.all(|(is_unchecked, check)| !is_unchecked && check != StoreCheck::Timestamp)
+            // A store that reads no clock cannot tell an early expiry from a paused holder, which each table tries. One
+            // that checks its writes then protects a single run, too.
+            "early-expiry" => {
+                let has_paused_server =
+                    || FaultOn::all_of(self.scenario).contains(&FaultOn(FaultKind::Pause, Some(Part::Lock)));
+                store.is_empty()
+                    || store.iter().any(|store| store.properties().check == StoreCheck::Timestamp)
+                    || (store.iter().any(Store::checks_nothing) && has_paused_server())
             }
+            "store" => !store.is_empty(),
             "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => FaultOn::all_of(self.scenario).into_iter().any(can_cut_off),
             "long-work" => self.outlasted_renewals().is_some(),

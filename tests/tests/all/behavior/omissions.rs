@@ -119,6 +119,19 @@ fn a_run_with_such_a_fault_is_amber_and_each_report_says_why() {
 }
 
 #[test]
+fn an_early_expiry_matters_only_where_no_paused_holder_stands_for_it() {
+    let text = JOB.replace(r#"client = "azure-blob-lease""#, "");
+    let is_open = |store, fault: &str| {
+        let changes = [("lock.kind", "etcd"), ("store.data.kind", store), ("fault", &faults(&[fault]))];
+        Evidence::with_faults(&document(&text, &changes).scenario().unwrap(), &[FaultKind::Pause]).is_open()
+    };
+    let [of_server, of_holder] =
+        ["n1", "A"].map(|on| format!("kind = 'pause', on = '{on}', at = '1s', for = '20s'"));
+    assert!(is_open("unfenced", &of_server));
+    assert!(!is_open("unfenced", &of_holder) && !is_open("versioned-row", &of_server));
+}
+
+#[test]
 fn a_search_is_unknown_if_it_tries_such_a_fault() {
     let is_unknown = |changes: &[(&str, &str)], kind| {
         let bounds = Bounds { faults: 1, kinds: vec![kind], budget: 5_000 };
