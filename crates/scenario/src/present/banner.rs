@@ -39,8 +39,7 @@ impl Run {
     /// Returns what happened in this run. Except after a drop, only the details depend on the move. Simulates nothing.
     pub fn banner(&self, latest: Move<'_>) -> Banner {
         let colour = match self.basis.rating {
-            Some(rating) if self.is_recorded() => rating.colour(),
-            Some(rating) => colour_of(rating, &self.scenario),
+            Some(rating) => self.colour(rating),
             None if self.assessment.is_unsafe => Colour::Red,
             None => Colour::Amber,
         };
@@ -68,6 +67,11 @@ impl Run {
                 .chain(why_open)
                 .reduce(|one, next| format!("{one} {next}")),
         }
+    }
+
+    /// Returns the colour for the run's rating. The model has no part in a recording.
+    pub(super) fn colour(&self, rating: Rating) -> Colour {
+        if self.is_recorded() { rating.colour() } else { colour_of(rating, &self.scenario) }
     }
 
     /// Returns the evidence for a simulated run that is not unsafe. Damage stays damage, whatever the model leaves out.

@@ -162,7 +162,7 @@ fn focus(account: &Account<'_>, listed: &[&Step<'_>]) -> Focus {
         availability: summary.besides(),
         assumed: assumed_text(run.scenario, "in Tune"),
         risk: risk(run.assessor, run.finding).unwrap_or_default(),
-        tone: rating.colour().tone(),
+        tone: super::banner::colour_of(*rating, run.scenario).tone(),
         steps: listed.iter().map(shown).collect(),
         wait: WaitPart::all(account),
         settings,

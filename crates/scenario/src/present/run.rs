@@ -160,6 +160,9 @@ impl Run {
         let (topology, _) = plan(scenario);
         let trace = Reader::new(&topology).read(&recording.events)?;
         let mut run = Self::of(scenario.clone(), topology, trace, None).with_marks();
+        if let Some(rating) = run.basis.rating {
+            run.focus.tone = run.colour(rating).tone();
+        }
         if !recording.inconclusive.is_empty() {
             run.assessment = Assessment { data: Data::Open, is_unsafe: false, ..run.assessment };
             run.headline = Headline::inconclusive(&recording.inconclusive);
