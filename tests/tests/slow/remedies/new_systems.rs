@@ -140,7 +140,9 @@ fn a_remedy_that_needs_every_server_has_a_new_risk() {
 
 #[test]
 fn a_lock_that_a_lost_host_keeps_can_become_one_that_ends_with_its_connection() {
-    let fixes = listed(&system(Workload::Migration, "liquibase", "", "40s", Incident::LostNode)).fixes;
+    let mut document = system(Workload::Migration, "liquibase", "", "40s", Incident::LostNode);
+    document.set("deployment", "['no-standby']").unwrap();
+    let fixes = listed(&document).fixes;
     let offered: Vec<_> = fixes.iter().map(kinds).collect();
     assert_eq!(offered, [vec![Kind::ForceUnlock], vec![Kind::ConnectionLock, Kind::Keepalives]]);
 }

@@ -157,7 +157,9 @@ fn without_a_fence_each_lock_has_its_known_weaknesses() {
             ],
         ),
     ] {
-        assert_eq!(unsafe_under(&UNFENCED, lock), faults, "{lock}");
+        // The standby lacks a grant, but takes over only when the holder has given up.
+        let lost_grant = if lock == "postgres-row" { &["server-failure"][..] } else { &[] };
+        assert_eq!(unsafe_under(&UNFENCED, lock), [faults, lost_grant].concat(), "{lock}");
         assert_eq!(damaging(&UNFENCED, lock), faults, "{lock}");
     }
     assert!(cells(&UNFENCED).all(|(lock, cell)| cell.needs_no_fault == (lock == "none")));
@@ -264,6 +266,10 @@ fn the_faults_outlast_the_lease_unless_only_a_shorter_one_is_as_harmful() {
                     // A split can also outlast the failover.
                     let failover = Span::from_secs(if lock == "zookeeper" { 2 } else { 9 });
                     assert!(cell.is_unsafe() && fault.span() <= Some(Dur(setup.fault + failover)), "{lock}");
+                }
+                // The failover to an added standby also outlasts its promotion.
+                _ if (lock, run.scenario.lock.nodes().len()) == ("postgres-row", 2) => {
+                    assert_eq!(fault.span(), Some(Dur(setup.fault + Span::from_secs(34))));
                 }
                 _ if cell.is_unsafe() && fault.span().is_some() => {
                     assert!(fault.span() <= Some(Dur(setup.fault)), "{lock}");
@@ -521,8 +527,8 @@ fn the_conclusion_follows_from_the_cells() {
     );
     assert_eq!(
         conclusion(&FENCED),
-        "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried, except for the holder's own retry. \
-         Redis + replica is not safe under a partition or the failure of one server; Redlock cannot do this job. \
+        "etcd, ZooKeeper and Kubernetes stay safe under all faults tried, except for the holder's own retry. \
+         Redis + replica and PostgreSQL row do not; Redlock cannot do this job. \
          Among the safe ones, choose by the time in which nobody works. The holder's own retry applies a write twice, for \
          example if data is paused for 25 s."
     );

@@ -34,7 +34,7 @@ fn can_repair(kind: Kind, goal: &Goal) -> bool {
     let failure = goal.run.failure;
     let keeps = failure != Failure::Stuck || goal.run.judged.losses > 0;
     // Synchronous commit removes the loss at every start of a failover, so it cannot repair one run by luck.
-    if goal.needs_protection && !kind.is_store_check() && kind != RemedyKind::SynchronousCommit {
+    if goal.needs_protection && !kind.is_store_check() && kind != Kind::SynchronousCommit {
         return false;
     }
     // Without a duplicate, the key would reject nothing. The same stale write would only count as harmless.

@@ -2,7 +2,7 @@
 
 use document::model::{Lock, Scenario, Wait, requires_tokens};
 use document::remedies::{RemedyKind, has_no_token};
-use document::{Document, Dur, LockKey, Path, Problem, Value, ValueChange, WorkerKey};
+use document::{Document, Dur, LockKey, Path, Problem, ScenarioKey, Value, ValueChange, WorkerKey};
 use kernel::Span;
 
 use super::setup::holder;
@@ -162,6 +162,16 @@ impl LockRow {
         document.set_value(&path, Value::Array(vec![text(&scenario.lock.nodes()[0]), text(name)])).ok()?;
         let standby = Some(ValueChange { value: document.at(&path)?.to_string(), path: path.to_string() });
         let fault = Lengths::with_failover(self.fault, &document.scenario().ok()?.lock);
+        // The times of a preset follow from the length of its faults.
+        if !self.is_own() {
+            let more = fault.saturating_sub(self.fault).times(2);
+            for (key, time) in [
+                (ScenarioKey::DURATION, scenario.duration.0),
+                (ScenarioKey::TAKEOVER_GOAL, scenario.takeover_goal()),
+            ] {
+                document.set_value(&Path::scenario(key), text(Dur(time + more))).ok()?;
+            }
+        }
         Some(Self { document, fault, standby, ..self.clone() })
     }
 
