@@ -80,7 +80,7 @@ keys! {
         IDEMPOTENCY_IN_PROGRESS_TIMEOUT "idempotency.in_progress_timeout",
         IDEMPOTENCY_RETENTION "idempotency.retention", IDLE_TIMEOUT "idle_timeout",
         KEEP_LAST_TIMESTAMP "keep_last_timestamp", KIND "kind", LOCK "lock", NAME "name", NODES "nodes",
-        NONCE "nonce", PARTITIONS "partitions", PUT_CONDITION "put_condition",
+        NONCE "nonce", PARTITIONS "partitions", PUT_CONDITION "put_condition", READ_LAG "read_lag",
         RESPONSE_DELAY "response_delay", RETRY_CONFLICTS "retry_conflicts",
         TRANSACTION_TIME "transaction_time", UPLOAD_TIME "upload_time",
         VERIFY_TRANSACTIONS "verify_transactions",
