@@ -530,7 +530,7 @@ fn unfinished(run: &Run) -> u64 {
         let losses = ended.take_while(|(_, why)| !matches!(why, Loss::Released | Loss::Crashed)).count();
         let is_in_vain = losses >= 3 && run.headline.availability.contains("times in a row") && fails_again();
         let is_dropped = is_abandoned && items == 0 && !is_written_and_released(run, *store);
-        if (!is_continued || is_in_vain) && (is_dropped || is_left) {
+        if (!is_continued || is_in_vain) && (is_dropped || is_left || (is_in_vain && done == 0)) {
             unfinished += u64::from(items.saturating_sub(done).max(1));
         }
     }

@@ -28,7 +28,8 @@ impl Draw {
             }
         };
         self.pair("kind", format!("\"{kind}\""));
-        if kind == "dynamodb" && (self.kind == Kind::Protected || self.once_in(2)) {
+        // A copy of the generator leaves the rest of the world as tests with a fixed seed know it.
+        if kind == "dynamodb" && (self.kind == Kind::Protected || self.rng.clone().below(2) == 0) {
             self.pair("retry_conflicts", "true");
             self.pair("consistent_read", "true");
         }
