@@ -1,5 +1,6 @@
 //! The panels show no keys, and Tune and the table of locks open with few words. The systems are not built-in stories.
 
+use document::Document;
 use scenario::link::Link;
 
 use crate::driver::journey;
@@ -38,6 +39,7 @@ journey! {
     risks_and_history_have_no_keys,
     an_import_has_no_keys,
     tune_opens_with_few_words_and_its_conditions,
+    a_fact_in_setup_settles_a_failover,
 }
 
 async fn risks_and_history_have_no_keys(page: &Page) {
@@ -68,4 +70,20 @@ async fn tune_opens_with_few_words_and_its_conditions(page: &Page) {
     assert!(page.text("#tolerances-conditions").await.contains("asynchronous standby"));
     has_few_words(page, "#tune", ".tolerances h3, .tolerance > :not(.caveat)").await;
     has_no_keys(page, "#tune").await;
+}
+
+async fn a_fact_in_setup_settles_a_failover(page: &Page) {
+    let document =
+        Document::parse(include_str!("../../../crates/cli/tests/files/unstated-standby.toml")).unwrap();
+    page.enter(&format!("#{}", Link::to_whole(&document).fragment())).await;
+    page.open_tab("setup").await;
+    let names_standby = async || page.text("#verdict").await.contains("standby");
+    page.wait_for("the open failover", &true, names_standby).await;
+    has_no_keys(page, "#verdict").await;
+    page.screenshot("look-open-failover").await;
+    page.click("[data-fact='no-standby']").await;
+    page.wait_for("the settled failover", &false, names_standby).await;
+    page.click("[data-fact='no-standby']").await;
+    page.wait_for("the open failover", &true, names_standby).await;
+    page.open_tab("why").await;
 }

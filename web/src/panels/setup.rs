@@ -1,13 +1,13 @@
 //! The tab Setup: the faults, the lock, the stores, and one card for equal workers. Rare keys are behind "More settings".
 
 use document::help::key_help;
-use document::model::{KINDS, StoreKind};
-use document::{Document, Dur, Owner, Path, Problem, Value, WorkerKey};
+use document::model::{Deployment, KINDS, StoreKind};
+use document::{Document, Dur, Owner, Path, Problem, ScenarioKey, Value, WorkerKey};
 use leptos::prelude::*;
 
 use crate::panels::faults::FaultList;
 use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, words};
-use crate::state::labels::owner_label;
+use crate::state::labels::{choice_label, owner_label};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::flow::{Only, Rows};
 use crate::ui::format::normalize_duration;
@@ -162,7 +162,7 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
                 <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| table.read().join("kind")) options /></label>
                 <p class="hint about-kind">{move || kinds.get().map(|(_, about)| about)}</p>
             </Only>
-            <Only when=move || table.read().owner() == Owner::Lock><Servers /></Only>
+            <Only when=move || table.read().owner() == Owner::Lock><Servers /><Facts /></Only>
             <Only when=move || table.read().owner() == Owner::Worker><Count section /></Only>
             <Job table />
             <Fields table keys=Signal::derive(move || keys.get().0) />
@@ -237,9 +237,10 @@ fn Servers() -> impl IntoView {
     let session = Session::from_context();
     let nodes = Memo::new(move |_| session.document.read().scenario.lock.nodes().to_vec());
     let noun = move || {
-        let kind = session.document.read().scenario.lock.kind();
+        let lock = &session.document.read().scenario.lock;
+        let kind = lock.kind();
         let is_single = kind.shape == document::model::Shape::SingleRecord;
-        if is_single && kind.nodes_max > 1 && !kind.has(document::model::Feature::Database) {
+        if is_single && kind.nodes_max > 1 && !lock.is_database() && !lock.is_queue() {
             "region"
         } else {
             "server"
@@ -253,6 +254,36 @@ fn Servers() -> impl IntoView {
             <EditButton label="+" edit=move |document| document.add_node(&nodes.get()).map(drop) attr:aria-label=label("Add") />
         </p>
     }
+}
+
+/// The facts about the real system that can settle an unknown result.
+#[component]
+fn Facts() -> impl IntoView {
+    let session = Session::from_context();
+    let relevant = Memo::new(move |_| session.document.read().scenario.relevant_facts());
+    let choice = move |fact: Deployment| {
+        let is_stated = move || session.document.read().scenario.deployment.contains(&fact);
+        let switch = move |_| {
+            let mut facts = session.document.read_untracked().scenario.deployment.clone();
+            if facts.contains(&fact) {
+                facts.retain(|stated| *stated != fact);
+            } else {
+                facts.push(fact);
+            }
+            let names =
+                Value::Array(facts.iter().map(|fact| Value::String(fact.name().to_owned())).collect());
+            session.commit_change(&|document| {
+                document.set_value(&Path::scenario(ScenarioKey::DEPLOYMENT), names.clone())
+            });
+        };
+        view! {
+            <label class="check">
+                <input type="checkbox" data-fact=fact.name() prop:checked=is_stated on:change=switch />
+                <span>"Your system has "{choice_label(fact.name())}</span>
+            </label>
+        }
+    };
+    move || relevant.get().into_iter().map(choice).collect_view()
 }
 
 /// A button that adds or removes a process. It is disabled if the document does not allow that.

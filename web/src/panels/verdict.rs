@@ -10,6 +10,7 @@ use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
+use crate::state::sentences::in_page_words;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::flow::Only;
@@ -48,7 +49,9 @@ impl Lines {
             colour,
             headline,
             cause,
-            note: format!("{} {}", condition.unwrap_or_default(), run.focus.assumed).trim().to_owned(),
+            note: format!("{} {}", in_page_words(&condition.unwrap_or_default()), run.focus.assumed)
+                .trim()
+                .to_owned(),
             asks_for_other_faults: is_undamaged,
             offers_longer_run: is_undamaged
                 && (run.assessment.unsettled.is_some() || run.ends_during_work)

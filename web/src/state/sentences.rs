@@ -1,9 +1,10 @@
 //! Adapts the sentences that the page shares with the command line, which name keys and commands and count in seconds.
 
+use document::model::Deployment;
 use document::text::{LONG_TIME, time};
 use document::{Dur, Owner, Path};
 
-use crate::state::labels::plain_label;
+use crate::state::labels::{choice_label, plain_label};
 
 /// Words for the command line, and those for the page.
 const ON_THE_PAGE: [(&str, &str); 3] = [
@@ -17,6 +18,12 @@ pub(crate) fn in_page_words(text: &str) -> String {
     let mut text = without_hints(text);
     for (words, own) in ON_THE_PAGE {
         text = text.replace(words, own);
+    }
+    for fact in Deployment::ALL {
+        let (line, label) = (fact.line(), choice_label(fact.name()));
+        text = text
+            .replace(&format!("write `{line}`"), &format!("choose `{label}` in Setup"))
+            .replace(&line, &label);
     }
     let mut adapted = String::new();
     for (index, part) in text.split('`').enumerate() {
@@ -41,10 +48,14 @@ fn without_hints(text: &str) -> String {
 
 /// Returns the label of a path or of a worker's key. Names and the settings of products stay as they are.
 fn code_label(code: &str) -> String {
-    let (key, state) = code.strip_suffix(" = false").map_or((code, ""), |key| (key, " off"));
+    let (key, state) = match code.split_once(" = ") {
+        Some((key, "false")) => (key, " off".to_owned()),
+        Some((key, value)) => (key, format!(" {}", value.trim_matches('"'))),
+        None => (code, String::new()),
+    };
     let paths = [Path::parse(key), Path::new(Owner::Worker, "", key)];
     match paths.iter().find(|path| path.owner().keys().contains(&path.key())) {
-        Some(path) => plain_label(path) + state,
+        Some(path) => plain_label(path) + &state,
         None => code.to_owned(),
     }
 }
@@ -75,6 +86,9 @@ mod tests {
             ("assumed `renew.retry`", "assumed “retry interval”"),
             ("Set `worker.a.b.renew.timeout`.", "Set “request timeout”."),
             ("`lock.health_check = false`", "“health check off”"),
+            ("This rests on `lock.lag = \"0s\"`.", "This rests on “lag 0s”."),
+            ("This rests on `deployment = [\"no-standby\"]`.", "This rests on “no standby”."),
+            ("If not, write `deployment = [\"no-standby\"]`.", "If not, choose “no standby” in Setup."),
             ("Redis (7.2) has a client (set `client`).", "Redis (7.2) has a client."),
             ("raise `max.poll.interval.ms` for `my_lock`", "raise “max.poll.interval.ms” for “my_lock”"),
         ] {

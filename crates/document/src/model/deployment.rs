@@ -22,12 +22,8 @@ pub enum Deployment {
 
 impl Deployment {
     /// Returns the line of a document that states the fact.
-    pub const fn line(self) -> &'static str {
-        match self {
-            Self::NoStandby => r#"deployment = ["no-standby"]"#,
-            Self::NoRegionalFailover => r#"deployment = ["no-regional-failover"]"#,
-            Self::QuorumStreams => r#"deployment = ["quorum-streams"]"#,
-        }
+    pub fn line(self) -> String {
+        format!("deployment = [\"{}\"]", self.name())
     }
 }
 

@@ -60,7 +60,7 @@ pub struct Evidence {
     /// Facts with which the document could rule out entries of `leaves_open`.
     could_settle: Vec<Deployment>,
     /// Lines of the document that rule out damage which the faults could otherwise do.
-    pub rests_on: Vec<&'static str>,
+    pub rests_on: Vec<String>,
     /// Clauses about remedies that the product has for such faults, and that the model lacks.
     pub other_remedies: Vec<&'static str>,
 }
@@ -155,7 +155,7 @@ impl Evidence {
         }
         let mut text = format!("The model leaves out {}.", clauses.join(", and "));
         if !self.could_settle.is_empty() {
-            let lines: Vec<&str> = self.could_settle.iter().map(|fact| fact.line()).collect();
+            let lines: Vec<String> = self.could_settle.iter().map(|fact| fact.line()).collect();
             text += &format!(" If your system rules that out, write {}.", quoted(&lines));
         }
         Some(text)
@@ -210,6 +210,17 @@ const LOST_IN_FAILOVER: Omission = Omission {
     ..Omission::EMPTY
 };
 
+impl Scenario {
+    /// Returns the facts that the document states, and those that could settle a result about it.
+    pub fn relevant_facts(&self) -> Vec<Deployment> {
+        let open = Evidence::with_faults(self, &FaultKind::ALL).could_settle;
+        Deployment::ALL
+            .into_iter()
+            .filter(|fact| self.deployment.contains(fact) || open.contains(fact))
+            .collect()
+    }
+}
+
 impl Client<'_> {
     /// Returns the evidence for results about any fault.
     pub fn evidence(&self) -> Evidence {
@@ -263,7 +274,7 @@ impl Client<'_> {
             evidence.not_modelled.push("a particular client library (set `client`)");
         }
         if self.lock.has_replicas_without_lag() && faults.bring_about(&LOST_IN_FAILOVER) {
-            evidence.rests_on.push(r#"lock.lag = "0s""#);
+            evidence.rests_on.push(r#"lock.lag = "0s""#.to_owned());
         }
         let has_standby = faults.adds_standby && self.scenario.leaves_standby_open();
         for omission in self.products().flat_map(|product| product.not_modelled).filter(matters) {
@@ -296,6 +307,6 @@ fn add_new<T: PartialEq>(known: &mut Vec<T>, mut items: Vec<T>) {
     known.append(&mut items);
 }
 
-fn quoted(lines: &[&str]) -> String {
+fn quoted(lines: &[String]) -> String {
     join_words(&lines.iter().map(|line| format!("`{line}`")).collect::<Vec<_>>(), "and")
 }

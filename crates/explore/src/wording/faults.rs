@@ -94,19 +94,22 @@ pub(super) fn limits(scenario: &Scenario, evidence: &Evidence) -> Option<String>
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// Returns a sentence about the copies that a table has although the document does not state them, or about their lag.
+/// Returns sentences about the copies that a table has although the user's document does not state them, or about their lag.
 pub(super) fn assumed_copies(scenario: &Scenario) -> Option<String> {
-    if scenario.leaves_standby_open() {
-        let (column, fact) = (LockFault::ServerFailure.title(), Deployment::NoStandby.line());
-        let (lag, delay) = (rounded_length(ASSUMED_LAG), rounded_length(DOWN_AFTER));
-        return Some(format!(
-            "\"{column}\" includes a failover after {delay} to a standby that lags by {lag}. If you have none, write `{fact}`."
-        ));
+    if let Some(standby) = added_standby(scenario) {
+        return Some(format!("{standby} If you have none, write `{}`.", Deployment::NoStandby.line()));
     }
-    Some(format!(
-        "This assumes a replication lag of {} (`lock.lag`).",
-        rounded_length(scenario.lock.assumed_lag()?)
-    ))
+    let lag = rounded_length(scenario.lock.assumed_lag()?);
+    Some(format!("This assumes a replication lag of {lag}."))
+}
+
+/// Returns a sentence about the standby that a table adds to a scenario.
+pub(super) fn added_standby(scenario: &Scenario) -> Option<String> {
+    let (column, lag, delay) =
+        (LockFault::ServerFailure.title(), rounded_length(ASSUMED_LAG), rounded_length(DOWN_AFTER));
+    scenario
+        .leaves_standby_open()
+        .then(|| format!("\"{column}\" includes a failover after {delay} to a standby that lags by {lag}."))
 }
 
 /// Returns sentences about the damage that no fault of a search can show in this scenario.

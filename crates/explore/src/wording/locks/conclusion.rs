@@ -8,7 +8,7 @@ use document::text::{capitalised, join_words};
 use crate::kit::catalogue::KINDS;
 use crate::kit::mark::Mark;
 use crate::questions::locks::{Adjustment, Cell, LockFault, LockReport, LockRow, LockTable, Standing};
-use crate::wording::faults::{assumed_copies, not_tried};
+use crate::wording::faults::{added_standby, assumed_copies, not_tried};
 use crate::wording::fixes::joined;
 
 impl LockReport<'_> {
@@ -199,8 +199,7 @@ impl LockRow {
     pub(super) fn condition(&self) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
         // The settings of a preset have its lag.
-        let copies =
-            if self.is_own() || scenario.leaves_standby_open() { assumed_copies(&scenario) } else { None };
+        let copies = if self.is_own() { assumed_copies(&scenario) } else { added_standby(&scenario) };
         Evidence::of_table(&scenario, &KINDS)
             .condition()
             .into_iter()
