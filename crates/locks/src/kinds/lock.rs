@@ -199,6 +199,10 @@ impl Lock {
     pub fn delay(&self) -> Dur {
         Dur(self.timer(LockKey::LOCK_DELAY).unwrap_or_default())
     }
+    /// Returns the longest time for which a reaper leaves the lock of a dead holder, if there is one.
+    pub fn longest_reaping(&self) -> Option<Span> {
+        self.reaper().map(|every| crate::redis::reaper::HEARTBEAT_TTL + every)
+    }
     /// Returns the interval between the runs of a reaper, if there is one.
     pub fn reaper(&self) -> Option<Span> {
         self.timer(LockKey::REAPER_INTERVAL)

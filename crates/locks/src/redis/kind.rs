@@ -40,6 +40,9 @@ pub struct Settings {
     /// Interval between the runs of the reaper. Default: "10m".
     #[serde(default = "seconds::<600>")]
     pub reaper_interval: Dur,
+    /// Time of the reaper's first run. Default: 21 s after the start of the first worker.
+    #[serde(default)]
+    pub first_check: Option<Dur>,
     /// Time that the disk needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
@@ -197,7 +200,11 @@ impl LockKind for Settings {
     }
 
     fn timer(&self, key: LockKey) -> Option<Span> {
-        (key == LockKey::REAPER_INTERVAL && self.reaper).then_some(self.reaper_interval.0)
+        match key {
+            LockKey::REAPER_INTERVAL if self.reaper => Some(self.reaper_interval.0),
+            LockKey::FIRST_CHECK if self.reaper => self.first_check.map(Span::from),
+            _ => None,
+        }
     }
 
     fn check(&self, check: &mut Check<'_>) {

@@ -13,7 +13,7 @@ use crate::{ClockReading, Key};
 /// Interval between the heartbeats of a process (`BEAT_PAUSE`).
 pub const HEARTBEAT_EVERY: Span = Span::from_secs(10);
 /// TTL of the key that a heartbeat writes.
-const HEARTBEAT_TTL: Span = Span::from_secs(60);
+pub(crate) const HEARTBEAT_TTL: Span = Span::from_secs(60);
 /// Age below which the reaper leaves a lock alone: `reaper_timeout` plus one heartbeat.
 pub const AGE_MIN: Span = Span::from_secs(20);
 

@@ -225,3 +225,12 @@ fn a_pause_can_outlast_an_idle_timeout() {
     let sheet = sheet(&preset("mysql-get-lock", &[]), &[Figure::RiskPause]);
     assert!((28_798.0..=28_801.0).contains(&seconds(&sheet, Figure::RiskPause)));
 }
+
+#[test]
+fn a_takeover_waits_for_the_heartbeat_to_expire_and_for_a_whole_interval_of_the_reaper() {
+    for (interval, expected) in [("10m", 660.0), ("30s", 90.0)] {
+        let document = preset("sidekiq-unique-jobs", &[("lock.reaper_interval", interval)]);
+        let takeover = seconds(&sheet(&document, &[Figure::TakeoverCrash]), Figure::TakeoverCrash);
+        assert!((expected..expected + 1.1).contains(&takeover), "{interval}: {takeover}");
+    }
+}

@@ -179,13 +179,13 @@ impl Configuration {
     }
 
     /// Estimates the time after the last renewal at which the lock is free. Runs are sized by it. A lock
-    /// that does not expire gets a minute.
+    /// that neither expires nor has a reaper gets a minute.
     pub(super) fn free_after(&self) -> Span {
         let Client { lock, free_after, .. } = self.client();
         if lock.connection().is_some() {
             return self.scenario.longest_silence();
         } else if self.lease().is_none() {
-            return Span::from_secs(60);
+            return lock.longest_reaping().unwrap_or(Span::from_secs(60));
         }
         // A candidate that compares timestamps also waits for the allowance for clock offsets.
         let allowances = [lock.timer(LockKey::GRACE), lock.expiry().clock_margin()].into_iter().flatten();

@@ -183,8 +183,12 @@ impl Experiment {
         Some(configuration.work_steps(1_600, work, None))
     }
 
-    /// Returns the key and the value that give the periodic check of a queue its worst phase.
+    /// Returns the key and the value that give the periodic check of a queue or a reaper its worst phase.
     fn worst_check(&self, probe: &Probe) -> Option<(Path, Span)> {
+        if let Some(longest) = self.configuration.scenario.lock.longest_reaping() {
+            let is_takeover = self.figure.group() == FigureGroup::Takeover;
+            return is_takeover.then(|| (Path::lock(LockKey::FIRST_CHECK), probe.begins() + longest));
+        }
         let queue = self.configuration.scenario.lock.queue()?;
         let (every, lease) = (queue.check_every?, self.configuration.lease()?);
         // A check can come at the instant of the expiry. A few takeovers have this phase, too, and give the shortest.

@@ -215,7 +215,8 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
             {
                 // A real reaper can run at any time. A search finds its damage only if it runs during the first job.
                 let start = scenario.worker.iter().map(|worker| worker.start.unwrap_or_default().0).min();
-                let first = start.unwrap_or_default() + locks::redis::reaper::AGE_MIN + Span::from_secs(1);
+                let early = start.unwrap_or_default() + locks::redis::reaper::AGE_MIN + Span::from_secs(1);
+                let first = scenario.lock.timer(document::LockKey::FIRST_CHECK).unwrap_or(early);
                 (Actor::Reaper(Reaper { server, first, every }), Span::ZERO)
             }
             Group::Others => (service.background_writer(member.process), Span::ZERO),
