@@ -73,7 +73,15 @@ fn every_failure_gets_remedies_that_do_what_they_say() {
 #[test]
 fn a_cure_of_lint_is_listed_despite_long_runs() {
     for seed in [20_819_000_024, 20_819_000_104] {
-        let document = Document::parse(&draw(seed, Kind::Any).text).unwrap();
+        let mut document = Document::parse(&draw(seed, Kind::Any).text).unwrap();
+        // With DynamoDB's defaults, a lock alone would not get the work done.
+        for store in
+            document.scenario().unwrap().store.iter().filter(|store| store.kind().name() == "dynamodb")
+        {
+            for key in ["retry_conflicts", "consistent_read"] {
+                document.set(&format!("store.{}.{key}", store.name), "true").unwrap();
+            }
+        }
         let fixes = finished(FixSearch::of(&document).unwrap().with_budget(FixSearch::STEPS_MAX / 4));
         assert!(fixes.fixes.iter().any(|fix| options(&fix.changes) == ["lock.kind=etcd"]), "{seed}");
     }
