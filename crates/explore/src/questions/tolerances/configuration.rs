@@ -12,6 +12,8 @@ use crate::questions::presets::has_any_job;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
+/// Time that stands for the lease of a lock that does not expire.
+const WITHOUT_EXPIRY: Span = Span::from_secs(60);
 
 /// The lock, the clients and the stores of a document.
 #[derive(Clone, Debug, PartialEq)]
@@ -185,7 +187,7 @@ impl Configuration {
         if lock.connection().is_some() {
             return self.scenario.longest_silence();
         } else if self.lease().is_none() {
-            return lock.longest_reaping().unwrap_or(Span::from_secs(60));
+            return lock.longest_reaping().unwrap_or(WITHOUT_EXPIRY);
         }
         // A candidate that compares timestamps also waits for the allowance for clock offsets.
         let allowances = [lock.timer(LockKey::GRACE), lock.expiry().clock_margin()].into_iter().flatten();
@@ -210,7 +212,10 @@ impl Configuration {
 
     /// Returns the same for a job.
     pub(super) fn job_max(&self) -> u64 {
-        self.outlasting(self.free_after() + simulated(self.hold_limit()))
+        // A reaper never ends a running job, however long that is.
+        let is_only_reaped = self.lease().is_none() && self.scenario.lock.reaper().is_some();
+        let free_after = if is_only_reaped { WITHOUT_EXPIRY } else { self.free_after() };
+        self.outlasting(free_after + simulated(self.hold_limit()))
     }
 
     fn outlasting(&self, time: Span) -> u64 {
