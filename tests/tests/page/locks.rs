@@ -50,7 +50,7 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
         has_few_words(&page, "#locks", "thead, tbody").await;
         has_no_keys(&page, "#locks").await;
         assert_eq!(page.text("#locks-conditions").await, table.report(&cells).conditions());
-        assert!(page.text("#lock-table").await.matches("asynchronous").count() == 1);
+        assert!(page.text("#lock-table").await.matches("to a standby").count() == 1);
         page.click(ACTION).await;
         let taken = async || page.run("return window.taken", vec![]).await;
         page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;
