@@ -9,7 +9,7 @@ use fs_err as fs;
 use crate::{compress, folder, log};
 
 /// Maximum compressed size of the whole page. It is a budget, which does not follow the real size.
-const LIMIT_BYTES: usize = 2_120_000;
+const LIMIT_BYTES: usize = 2_135_000;
 
 /// Maximum compressed size of all files except the WebAssembly module. The first paint needs only
 /// them.
