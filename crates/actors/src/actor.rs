@@ -3,13 +3,13 @@
 use kernel::{Input, Machine, MapOutbox, Mono, Now, Outbox, QuietRounds, Rng, Span, StartReason};
 
 use crate::types::{Disk, Msg, Role, SimTypes, Timer};
-use crate::{BackgroundWriter, GrantChecker, Reaper, Sidecar, Sweeper, Worker};
+use crate::{BackgroundWriter, GrantChecker, Reaper, Sidecar, Sweeper, Table, Worker};
 
 /// The state machine of a process, with a variant for each kind of process.
 #[derive(Clone, Debug)]
 pub enum Actor {
-    /// A server of the lock service, with its configuration.
-    Lock(locks::Server, locks::ServerConfig),
+    /// A server of the lock service, with its configuration. One of a database with standbys can also have a table.
+    Lock(locks::Server, locks::ServerConfig, Option<Box<Table>>),
     Worker(Worker),
     /// A store. Some stores require a [`GrantChecker`], which asks the lock service about the grant
     /// of each write.
@@ -30,7 +30,7 @@ impl Actor {
         /// Number of deadlines that a server can scan in the time of one step.
         const DEADLINES_PER_STEP: u64 = 64;
         match self {
-            Self::Lock(server, _) => server.deadline_count() as u64 / DEADLINES_PER_STEP,
+            Self::Lock(server, ..) => server.deadline_count() as u64 / DEADLINES_PER_STEP,
             Self::Worker(_)
             | Self::Store(..)
             | Self::Journal(_)
@@ -47,9 +47,16 @@ impl Machine for Actor {
 
     fn on(&mut self, input: Input<'_, SimTypes>, now: Now, out: &mut impl Outbox<SimTypes>) {
         match self {
-            Self::Lock(server, _) => {
+            Self::Lock(server, _, table) => {
                 if let Some(input) = for_server(input) {
                     server.on(input, now, &mut MapOutbox::new(out));
+                }
+                if let (Some(table), locks::Server::Single(server)) = (table, server) {
+                    if let Input::Message { from, msg: &Msg::Store(stores::Msg::Request { id, op }) } = input
+                    {
+                        table.on_request(server, (from, id, op), now, out);
+                    }
+                    table.follow(server, now, out);
                 }
             }
             Self::Store(store, grant_checker) => {
@@ -76,14 +83,14 @@ impl Machine for Actor {
 
     fn start(&self, disk: &Disk, start: StartReason, rng: Rng) -> Self {
         match self {
-            Self::Lock(_, config) => {
+            Self::Lock(_, config, table) => {
                 let server = match disk {
                     Disk::Lock(disk) => config.start(disk, start, rng),
                     Disk::Empty | Disk::Store(_) | Disk::Journal(_) => {
                         config.start(&locks::Disk::Empty, start, rng)
                     }
                 };
-                Self::Lock(server, config.clone())
+                Self::Lock(server, config.clone(), table.clone())
             }
             Self::Store(store, grant_checker) => {
                 let store = match disk {
@@ -106,25 +113,25 @@ impl Machine for Actor {
 
     // A skipped round counts its records as steps, so no input of it may cost more.
     fn quiet_rounds(&self, timer: Timer, now: Mono) -> Option<QuietRounds<'_>> {
-        let (Self::Lock(server, _), Timer::Lock(timer)) = (self, timer) else { return None };
+        let (Self::Lock(server, ..), Timer::Lock(timer)) = (self, timer) else { return None };
         server.quiet_rounds(timer, now).filter(|_| self.extra_steps() == 0)
     }
 
     fn answers_quietly(&self, sender: &Self) -> bool {
-        let (Self::Lock(server, _), Self::Lock(leader, _)) = (self, sender) else { return false };
+        let (Self::Lock(server, ..), Self::Lock(leader, ..)) = (self, sender) else { return false };
         server.answers_quietly(leader) && self.extra_steps() == 0
     }
 
     fn skip_rounds(&mut self, skipped: Span) {
-        if let Self::Lock(server, _) = self {
+        if let Self::Lock(server, ..) = self {
             server.skip_rounds(skipped);
         }
     }
 
     fn role_rank(&self, role: Role) -> Option<u64> {
         match (self, role) {
-            (Self::Lock(server, _), Role::Leader) => server.leader_term(),
-            (Self::Lock(server, _), Role::Follower) => server.leader_term().is_none().then_some(0),
+            (Self::Lock(server, ..), Role::Leader) => server.leader_term(),
+            (Self::Lock(server, ..), Role::Follower) => server.leader_term().is_none().then_some(0),
             (Self::Worker(worker), Role::Holder) => worker.highest_token(),
             (Self::Lock(..), Role::Holder)
             | (Self::Worker(_), Role::Leader | Role::Follower)

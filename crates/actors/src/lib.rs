@@ -14,6 +14,7 @@ mod reaper;
 mod sidecar;
 mod steps;
 mod sweeper;
+mod table;
 pub mod types;
 mod worker;
 
@@ -25,6 +26,7 @@ pub use sidecar::LockStatus;
 pub use sidecar::{Sidecar, SidecarConfig, SidecarMsg, SidecarRequest};
 pub use steps::{run_until, skip_quiet_rounds, step};
 pub use sweeper::{HeldBack, Sweeper, SweeperConfig, SweeperNote, WatchedWorkers};
+pub use table::Table;
 pub use worker::LockHandle;
 pub use worker::SecondAcquire;
 pub use worker::ViaSidecar;

@@ -16,7 +16,7 @@ use std::rc::Rc;
 
 use kernel::{EventName, Input, Map, Mono, Now, Outbox, ProcessId, Ratio, Rng, Span};
 use locks::{HolderQuery, HolderState};
-use stores::{Answer, Claim, Op, Owner};
+use stores::{Answer, Claim, Op, Owner, RetryReason};
 
 use crate::clients::first_request;
 use crate::types::{Msg, SimTypes, Timer};
@@ -28,6 +28,8 @@ pub struct SweeperConfig {
     pub members: Rc<[ProcessId]>,
     /// Stores whose index the sweeper reads, each with the query for the holder of its lock.
     pub stores: Vec<(ProcessId, HolderQuery)>,
+    /// The store that is a table in the database of the members.
+    pub table: Option<ProcessId>,
     /// Interval between sweeps.
     pub every: Span,
     /// Minimum time between the first and the second check of an orphan.
@@ -170,8 +172,8 @@ impl Sweeper {
                 self.wait(now, out);
             }
             Input::Timer(Timer::Sweep) => self.sweep(now, out),
-            Input::Message { msg: Msg::Store(stores::Msg::Reply { id, answer, .. }), .. } => {
-                self.store_answered(*id, answer, now, out);
+            Input::Message { from, msg: Msg::Store(stores::Msg::Reply { id, answer, .. }) } => {
+                self.store_answered(from, *id, answer, now, out);
             }
             Input::Message { msg: Msg::Lock(msg), .. } => self.service_answered(msg, now, out),
             Input::Message { from, msg: Msg::Heartbeat } => {
@@ -230,12 +232,27 @@ impl Sweeper {
             let watch = &mut self.watches[index];
             (watch.scan, watch.question, watch.finding) = (Some(id), None, None);
             let store = self.config.stores[index].0;
-            out.send(store, stores::Msg::Request { id: id as u32, op: Op::Scan });
+            // Only the primary answers with the index.
+            let servers = if self.config.table == Some(store) { &self.config.members } else { &[store][..] };
+            for server in servers {
+                out.send(*server, stores::Msg::Request { id: id as u32, op: Op::Scan });
+            }
         }
         self.wait(now, out);
     }
 
-    fn store_answered(&mut self, id: u32, answer: &Answer, now: Now, out: &mut impl Outbox<SimTypes>) {
+    fn store_answered(
+        &mut self,
+        from: ProcessId,
+        id: u32,
+        answer: &Answer,
+        now: Now,
+        out: &mut impl Outbox<SimTypes>,
+    ) {
+        if *answer == Answer::Retry(RetryReason::Standby) {
+            return;
+        }
+        self.member = self.config.members.iter().position(|member| *member == from).unwrap_or(self.member);
         let asked = |watch: &StoreWatch| watch.scan == Some(u64::from(id));
         let Some(index) = self.watches.iter().position(asked) else { return };
         self.watches[index].scan = None;

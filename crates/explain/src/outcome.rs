@@ -131,7 +131,13 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
         Finding::OwnOverwrite => anomaly(facts.own_overwrites(topology).next()),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),
-        Finding::LostWrite => anomaly(None),
+        Finding::LostWrite => {
+            let lost = || facts.writes.iter().filter(|write| write.is_lost_ack());
+            let item = lost().find(|write| matches!(write.kind, WriteKind::Item { .. }));
+            let (outcome, subject) = anomaly(item.or_else(|| lost().next()));
+            let loss = subject.write.and_then(|write| write.lost);
+            (outcome, Subject { at: loss.map_or(subject.at, |loss| loss.at), ..subject })
+        }
         Finding::StaleRead => {
             (Outcome::Anomaly, Subject { at: facts.stale_reads().next()?.at, ..Subject::default() })
         }
@@ -341,6 +347,7 @@ impl<'a> Explainer<'a> {
     pub fn numbers(&self) -> &'static [VerdictNumber] {
         use VerdictNumber as N;
         match (self.outcome, self.subject.write) {
+            (Outcome::Anomaly, Some(write)) if write.is_lost_ack() => &[N::LostAcks],
             (Outcome::Anomaly, Some(write)) if write.accepted => {
                 &[N::StaleAccepted, N::Corrupting, N::Duplicates, N::UnlockedAccepted]
             }

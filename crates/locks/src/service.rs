@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use kernel::{DiskState, Input, Keepalive, MachineTypes, Mono, Now, Outbox, ProcessId, Span, StartReason};
 
+use crate::copies::{Primary, Table};
 use crate::database::Transactions;
 use crate::kinds::{AnyService, Peer, Reply};
 use crate::redis::reaper;
@@ -259,6 +260,35 @@ impl Server {
             Input::Refused { to, msg: Msg::Peer(_) } => service.on_peer_gone(to),
             Input::Message { .. } | Input::Refused { .. } => return,
         }
+        self.carry_out(output, now, out);
+    }
+
+    /// Returns the state of a server with replicas, if it is their primary.
+    pub fn as_primary(&self, now: Mono) -> Option<Primary<'_>> {
+        let AnyService::Copies(copies) = &self.service else { return None };
+        copies.as_primary(now)
+    }
+
+    /// Returns true if a primary has the grant with this [digest](crate::database::digest).
+    pub fn has_grant(
+        &mut self,
+        lock: &Key,
+        digest: u32,
+        now: Now,
+        out: &mut impl Outbox<ServerTypes>,
+    ) -> bool {
+        let AnyService::Copies(copies) = &mut self.service else { return false };
+        let mut output = ServiceOutput::default();
+        let has_grant = copies.has_grant(lock, digest, now, &mut output);
+        self.carry_out(output, now, out);
+        has_grant
+    }
+
+    /// Replaces the table of a primary.
+    pub fn commit(&mut self, table: Table, now: Now, out: &mut impl Outbox<ServerTypes>) {
+        let AnyService::Copies(copies) = &mut self.service else { return };
+        let mut output = ServiceOutput::default();
+        copies.commit(table, now.mono, &mut output);
         self.carry_out(output, now, out);
     }
 

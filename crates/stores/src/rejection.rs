@@ -201,6 +201,8 @@ pub enum RetryReason {
     LockService,
     /// Another writer is establishing its epoch.
     Epoch,
+    /// The server is not the primary.
+    Standby,
 }
 
 impl fmt::Display for RetryReason {
@@ -210,6 +212,7 @@ impl fmt::Display for RetryReason {
             Self::Upload => "another upload finished meanwhile (409 ConditionalRequestConflict)",
             Self::LockService => "the lock service did not confirm the grant",
             Self::Epoch => "another writer is establishing its epoch",
+            Self::Standby => "the server is not the primary",
             Self::InProgress => "a request with the same key is in progress (409)",
             Self::SameMillisecond => "IDs with this timestamp exist already",
             Self::ConcurrentTransactions => {

@@ -164,6 +164,7 @@ pub(crate) fn write(
         duplicates: 0,
         fence,
         reason: String::new(),
+        lost: None,
         record: RecordId::NONE,
     }
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use kernel::{Input, MapOutbox, Now, Outbox, ProcessId, Rng};
 use locks::{Key, database};
-use stores::{Admission, Answer, Op, Precondition, Rejection, Store, Version};
+use stores::{Admission, Answer, Op, Precondition, Rejection, Store, StoreTypes, Version};
 
 use crate::clients::first_request;
 use crate::types::{Msg, SimTypes};
@@ -52,20 +52,27 @@ impl DatabaseCheck {
         match input {
             Input::Message { from, msg: &Msg::Store(stores::Msg::Request { id, op }) } => {
                 let Some(precondition) = op.precondition() else { return Some(input) };
-                if !self.is_atomic && precondition.version() == CHECKED {
-                    decide(store, (from, id, op), Admission::ACCEPT, now, out);
-                } else {
+                if let Some(digest) = grant_to_check(precondition, self.is_atomic) {
                     self.next_transaction += 1;
                     self.waiting.push((self.next_transaction, (from, id, op)));
-                    let Version(digest) = precondition.version();
                     out.send(self.server, database::begin(self.next_transaction, &self.lock, digest));
+                } else {
+                    let out = &mut MapOutbox::<SimTypes, _>::new(out);
+                    store.reject_before_guard((from, id, op), Admission::ACCEPT, now, out);
                 }
             }
             Input::Message { msg: Msg::Lock(msg), .. } => {
                 let (transaction, has_grant) = database::answer(msg)?;
                 if let Some(index) = self.waiting.iter().position(|(id, _)| *id == transaction) {
                     let (_, write) = self.waiting.remove(index);
-                    self.on_checked(store, write, has_grant, now, out);
+                    on_checked(
+                        store,
+                        write,
+                        has_grant,
+                        self.is_atomic,
+                        now,
+                        &mut MapOutbox::<SimTypes, _>::new(out),
+                    );
                 }
                 // A message waits for the disk, so the write is durable before the next grant.
                 if has_grant {
@@ -76,28 +83,31 @@ impl DatabaseCheck {
         }
         None
     }
-
-    fn on_checked(
-        &self,
-        store: &mut Store,
-        write: Write,
-        has_grant: bool,
-        now: Now,
-        out: &mut impl Outbox<SimTypes>,
-    ) {
-        let (worker, id, op) = write;
-        if !has_grant {
-            let rejection = Rejection::no_grant(op.precondition().and_then(Precondition::token));
-            decide(store, write, Admission::Reject(rejection), now, out);
-        } else if self.is_atomic {
-            decide(store, write, Admission::ACCEPT, now, out);
-        } else {
-            let answer = Rc::new(Answer::Row(*store.row()));
-            out.send(worker, stores::Msg::Reply { id, version: None, answer });
-        }
-    }
 }
 
-fn decide(store: &mut Store, write: Write, admission: Admission, now: Now, out: &mut impl Outbox<SimTypes>) {
-    store.reject_before_guard(write, admission, now, &mut MapOutbox::<SimTypes, _>::new(out));
+/// Returns the digest of the grant that the database has to look up for a write. `None` if an earlier statement has done so.
+pub(crate) fn grant_to_check(precondition: Precondition, is_atomic: bool) -> Option<u32> {
+    let version @ Version(digest) = precondition.version();
+    (is_atomic || version != CHECKED).then_some(digest)
+}
+
+/// Carries out a write whose grant the database has looked up, or answers the statement that only checks it.
+pub(crate) fn on_checked(
+    store: &mut Store,
+    write: Write,
+    has_grant: bool,
+    is_atomic: bool,
+    now: Now,
+    out: &mut impl Outbox<StoreTypes>,
+) {
+    let (worker, id, op) = write;
+    if !has_grant {
+        let rejection = Rejection::no_grant(op.precondition().and_then(Precondition::token));
+        store.reject_before_guard(write, Admission::Reject(rejection), now, out);
+    } else if is_atomic {
+        store.reject_before_guard(write, Admission::ACCEPT, now, out);
+    } else {
+        let answer = Rc::new(Answer::Row(*store.row()));
+        out.send(worker, stores::Msg::Reply { id, version: None, answer });
+    }
 }

@@ -56,7 +56,8 @@ impl Sweeper {
     fn requeue(&mut self, store: ProcessId, claim: Claim, out: &mut impl Outbox<SimTypes>) {
         let id = self.next_id();
         out.note(SweeperNote::OrphanConfirmed(store, claim.owner()));
-        out.send(store, stores::Msg::Request { id: id as u32, op: Op::Requeue(claim) });
+        let server = if self.config.table == Some(store) { self.config.members[self.member] } else { store };
+        out.send(server, stores::Msg::Request { id: id as u32, op: Op::Requeue(claim) });
     }
 }
 

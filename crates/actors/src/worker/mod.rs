@@ -113,6 +113,8 @@ pub struct WorkerConfig {
     /// Stores in the lock's own database, each with the time between the statement that checks the grant and the one that
     /// writes. With zero, they are one transaction.
     pub database_stores: Vec<(ProcessId, Span)>,
+    /// The store that is a table in a database with standbys, and the servers of that.
+    pub table: Option<(ProcessId, Rc<[ProcessId]>)>,
     /// Journals, each with its nodes.
     pub journals: Vec<(ProcessId, Rc<[ProcessId]>)>,
     pub program: Rc<[Op]>,
@@ -274,6 +276,8 @@ pub struct Worker {
     next_id: u32,
     /// Connection number, for stores that bind claims to a connection.
     connection: u32,
+    /// Index of the server that the worker takes for the primary of its table.
+    primary: usize,
 }
 
 fn actions(ops: &[Op]) -> usize {
@@ -307,6 +311,7 @@ impl Worker {
             nested: 0,
             next_id: 0,
             connection: 0,
+            primary: 0,
             config,
             task: Task::None,
         }
@@ -398,10 +403,16 @@ impl Worker {
             Input::Message { msg: Msg::Store(stores::Msg::Reply { id, version, answer }), .. } => {
                 self.store_answered(*id, *version, answer, now, out);
             }
+            Input::Refused { msg: Msg::Store(stores::Msg::Request { id, .. }), .. } => {
+                self.store_refused(*id, now, out);
+            }
             Input::Message { from, msg: Msg::Store(stores::Msg::Journal(msg)) } => {
                 self.node_answered(from, msg, now, out);
             }
             Input::Message { msg: Msg::Lock(msg), .. } | Input::Refused { msg: Msg::Lock(msg), .. } => {
+                if let Input::Message { from, .. } = input {
+                    self.connect_to(from);
+                }
                 if let Some(id) = msg.request_id() {
                     self.client_input(client_of(id), input, now, out);
                 }

@@ -28,7 +28,7 @@ pub(super) enum Waiting {
     /// find out whether `ask` was carried out.
     Store { store: ProcessId, id: u32, ask: StoreOp, sent: Mono, is_verifying: bool, attempts: u32 },
     /// The next attempt of a request, because the store was not ready or has only checked it.
-    Retry { store: ProcessId, ask: StoreOp, attempts: u32 },
+    Retry { store: ProcessId, ask: StoreOp, is_verifying: bool, attempts: u32 },
     /// The next poll of a row that the worker cannot take yet, because it is not queued.
     Look,
     /// The next turn, after [`STEPS_PER_TURN`] steps that took no time.
@@ -249,7 +249,9 @@ impl Worker {
             Waiting::Start | Waiting::Restart | Waiting::Look | Waiting::Turn => self.run(now, out),
             Waiting::Schedule => self.start_on_schedule(now, out),
             Waiting::Time => self.done_with_step(now, out),
-            Waiting::Retry { store, ask, attempts } => self.ask_again(store, ask, attempts, now, out),
+            Waiting::Retry { store, ask, is_verifying, attempts } => {
+                self.ask_again(store, ask, is_verifying, attempts, now, out)
+            }
             Waiting::Lock(_)
             | Waiting::OwnLock
             | Waiting::Release(_)

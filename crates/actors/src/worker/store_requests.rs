@@ -2,7 +2,9 @@
 //! precondition of a write, splits large writes and retries.
 
 use kernel::{Now, Outbox, ProcessId, Span};
-use stores::{Answer, Guard, IdGenerator, Item, Op as StoreOp, Precondition, Row, RowState, Token, Version};
+use stores::{
+    Answer, Guard, IdGenerator, Item, Op as StoreOp, Precondition, RetryReason, Row, RowState, Token, Version,
+};
 
 use super::run::Waiting;
 use super::{FailureAction, Op, StopReason, TimeoutAction, Worker, WorkerNote, WorkerTimer};
@@ -28,6 +30,31 @@ impl Worker {
     /// Returns the time between a check and its write, if the store is in the lock's own database.
     fn database_gap(&self, store: ProcessId) -> Option<Span> {
         self.config.database_stores.iter().find(|(of, _)| *of == store).map(|(_, gap)| *gap)
+    }
+
+    /// Returns the servers of a store, if it is a table in a database with standbys.
+    fn servers_of(&self, store: ProcessId) -> Option<&[ProcessId]> {
+        self.config.table.as_ref().filter(|(table, _)| *table == store).map(|(_, servers)| &**servers)
+    }
+
+    /// Sends the next requests for a table to the server that has answered one for a lock. Both use one database.
+    pub(super) fn connect_to(&mut self, server: ProcessId) {
+        let mut servers = self.config.table.iter().flat_map(|(_, servers)| servers.iter());
+        self.primary = servers.position(|other| *other == server).unwrap_or(self.primary);
+    }
+
+    /// Takes the next server of a table for its primary, as a driver with a list of hosts does.
+    fn try_next_server(&mut self, store: ProcessId) {
+        if let Some(servers) = self.servers_of(store) {
+            self.primary = (self.primary + 1) % servers.len();
+        }
+    }
+
+    /// Handles a refused connection. Only a table has other servers to try; for any other store, the timeout decides.
+    pub(super) fn store_refused(&mut self, id: u32, now: Now, out: &mut impl Outbox<SimTypes>) {
+        if matches!(self.waiting, Waiting::Store { store, .. } if self.servers_of(store).is_some()) {
+            self.store_answered(id, None, &Answer::Retry(RetryReason::Standby), now, out);
+        }
     }
 
     /// Returns true if the store only checks the grant of this write, and the worker has to send it again.
@@ -143,7 +170,10 @@ impl Worker {
                 }
                 send_all(outgoing, out);
             }
-            None => out.send(store, stores::Msg::Request { id, op }),
+            None => {
+                let server = self.servers_of(store).map_or(store, |servers| servers[self.primary]);
+                out.send(server, stores::Msg::Request { id, op });
+            }
         }
         out.arm(Timer::Worker(WorkerTimer::StoreTimeout), now.mono + self.config.store_timeout);
     }
@@ -176,6 +206,7 @@ impl Worker {
                 return out
                     .arm(Timer::Worker(WorkerTimer::StoreTimeout), now.mono + self.config.store_timeout);
             }
+            self.try_next_server(store);
             let verify = match self.config.on_store_timeout {
                 TimeoutAction::Resend => false,
                 TimeoutAction::Look => is_verifying || ask.precondition().is_some(),
@@ -199,6 +230,7 @@ impl Worker {
         &mut self,
         store: ProcessId,
         ask: StoreOp,
+        is_verifying: bool,
         attempts: u32,
         now: Now,
         out: &mut impl Outbox<SimTypes>,
@@ -206,8 +238,8 @@ impl Worker {
         if self.is_lock_in_jeopardy(store) {
             return out.arm(Timer::Worker(WorkerTimer::Step), now.mono + BACKOFF_MAX);
         }
-        let ask = self.with_current_precondition(store, ask, now);
-        self.send(store, ask, false, attempts, now, out);
+        let ask = if is_verifying { ask } else { self.with_current_precondition(store, ask, now) };
+        self.send(store, ask, is_verifying, attempts, now, out);
     }
 
     pub(super) fn store_answered(
@@ -238,8 +270,9 @@ impl Worker {
                 self.on_failure(then, StopReason::Rejected(*rejection), now, out);
             }
             Answer::Retry(_) => {
+                self.try_next_server(store);
                 let backoff = BACKOFF_MIN.times(1 << attempts.min(8)).min(BACKOFF_MAX);
-                self.waiting = Waiting::Retry { store, ask, attempts: attempts + 1 };
+                self.waiting = Waiting::Retry { store, ask, is_verifying, attempts: attempts + 1 };
                 out.arm(Timer::Worker(WorkerTimer::Step), now.mono + backoff);
             }
             Answer::Accepted(before) => {
@@ -261,7 +294,7 @@ impl Worker {
             Answer::Row(_) if self.is_separate_check(store, ask) => {
                 out.note(WorkerNote::Checked { passed: true, stop: None });
                 let ask = ask.with_precondition(Precondition::new(self.token_to_send(store), CHECKED));
-                self.waiting = Waiting::Retry { store, ask, attempts };
+                self.waiting = Waiting::Retry { store, ask, is_verifying: false, attempts };
                 let gap = self.database_gap(store).unwrap_or_default();
                 out.arm(Timer::Worker(WorkerTimer::Step), now.mono + gap);
             }

@@ -31,14 +31,14 @@ impl Checker<'_> {
     /// Checks that the lock's database can tell which grant a write belongs to.
     fn shared_database(&mut self, location: &Location, store: &Store) {
         let lock = &self.raw.lock;
-        if store.host.as_ref().is_some_and(|host| !lock.nodes().contains(host)) {
+        if store.host.as_ref().is_some_and(|host| lock.nodes() != std::slice::from_ref(host)) {
             self.report(location.key("host"), "the store runs on the host of its database: remove this key");
         }
-        if lock.replicas().is_some() {
-            let message =
-                format!("the store `{}` cannot be simulated in a database with a standby", store.name);
+        let first = self.raw.store.iter().find(|first| first.is_in_database_of(lock));
+        if lock.replicas().is_some() && first.is_some_and(|first| first.name != store.name) {
             let hint = "leave one server, or use a store of its own, such as `fenced-row`".to_owned();
-            self.report_with_hint(Location::root().key("lock").key("nodes"), message, Some(hint));
+            let message = "a database with standbys can have only one store";
+            self.report_with_hint(location.key("kind"), message, Some(hint));
         }
         let (message, hint) = match lock.connection() {
             None if lock.is_database() && lock.expiry().is_by_workers() => (

@@ -36,7 +36,7 @@ impl Scenario {
             && lock.nodes().len() == 1
             && !self.deployment.contains(&Deployment::NoStandby)
             && !lock.is_on(LockKey::SYNC_EVERY)
-            && !self.store.iter().any(|store| store.is_in_database_of(lock))
+            && self.store.iter().filter(|store| store.is_in_database_of(lock)).count() <= 1
             && self.worker.iter().filter_map(|worker| worker.client).all(|preset| preset.server().is_none())
     }
 }

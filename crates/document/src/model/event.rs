@@ -64,7 +64,7 @@ pub enum EventKind {
     RowLocked,
     /// A transaction waits for the row lock.
     RowWait,
-    /// A transaction is rolled back.
+    /// A transaction is rolled back, or a failover loses a write.
     RolledBack,
     /// A new writer completes an entry of its predecessor.
     Recovered,

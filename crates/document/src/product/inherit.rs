@@ -27,7 +27,10 @@ pub(crate) fn resolve(stated: Scenario) -> Result<Scenario, Vec<Finding>> {
     }
     for store in &mut scenario.store {
         store.settings.resolve(&store.name);
-        if store.is_in_database_of(&scenario.lock) && store.host.is_none() {
+        if store.is_in_database_of(&scenario.lock)
+            && scenario.lock.replicas().is_none()
+            && store.host.is_none()
+        {
             store.host = scenario.lock.nodes().first().cloned();
         }
     }

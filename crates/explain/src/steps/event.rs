@@ -3,7 +3,7 @@
 use actors::HeldBack;
 use judge::facts::{
     Block, Candidates, Ending, ExpiredEntry, Incident, IncidentKind, Lease, LockDelay, StaleRead, StopCause,
-    Write,
+    Write, WriteLoss,
 };
 use judge::verdict::{Hold, Wait};
 use kernel::{ProcessId, SimTime, Span};
@@ -150,6 +150,8 @@ pub enum Event<'a> {
         newer: &'a Write,
     },
     Unlocked,
+    /// The write was acknowledged, but the newest primary lacks it.
+    LostWrite(&'a Write, WriteLoss),
     Rejected(&'a Write),
     Repeated {
         first: Option<&'a Write>,

@@ -20,6 +20,7 @@ pub(crate) enum GroupKind {
     StaleAccepted,
     Repeated,
     Unlocked,
+    Lost,
     Late,
     StaleRejected,
     ValidRejected,
@@ -31,6 +32,7 @@ impl<'a> Steps<'a> {
         let all = |is_counted: fn(&Write) -> bool| {
             facts.writes.iter().filter(move |write| write.kind != WriteKind::Requeue && is_counted(write))
         };
+        self.add_group(GroupKind::Lost, facts.writes.iter().filter(|write| write.is_lost_ack()).collect());
         self.add_group(GroupKind::StaleAccepted, all(|write| write.stale && write.accepted).collect());
         self.add_group(GroupKind::Repeated, all(|write| write.duplicates > 0).collect());
         self.add_group(GroupKind::Unlocked, all(|write| write.unlocked && write.accepted).collect());

@@ -37,6 +37,10 @@ impl<'a> Steps<'a> {
             self.add_write(Rank::Outcome, Event::OverwroteOwn { write, newer }, write).is_link = true;
             return;
         }
+        if explainer.finding == Finding::LostWrite {
+            self.add_write(Rank::Outcome, self.unusual(write), write).is_link = true;
+            return;
+        }
         let claim = if write.stale { explainer.claim_before(write) } else { None };
         match claim {
             Some(claim) => self.add_write(Rank::Cause, Event::Claimed(claim), claim).is_link = true,
@@ -64,7 +68,9 @@ impl<'a> Steps<'a> {
 
     /// Returns what was unusual about a write.
     pub(super) fn unusual(&self, write: &'a Write) -> Event<'a> {
-        if write.stale {
+        if let Some(loss) = write.lost.filter(|loss| loss.is_acknowledged) {
+            Event::LostWrite(write, loss)
+        } else if write.stale {
             Event::Stale { write, sending: self.sending(write) }
         } else if !write.accepted {
             Event::Rejected(write)

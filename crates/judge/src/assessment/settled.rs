@@ -310,7 +310,9 @@ impl Assessor<'_> {
             let host = topology.host_of(write.store);
             let extra = facts.blocks.iter().fold(zero, |sum, block| match enabled[fault_of(block)] {
                 Fault::Delay(delay)
-                    if (block.affects(write.store, host) || topology.journal_of(write.store).is_some())
+                    if (block.affects(write.store, host)
+                        || topology.journal_of(write.store).is_some()
+                        || topology.table == Some(write.store))
                         && block.from <= write.at + usual
                         && block.until.is_none_or(|until| write.at <= until) =>
                 {

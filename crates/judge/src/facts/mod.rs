@@ -37,7 +37,7 @@ pub use leases::LockDelay;
 pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease, MessageStep};
 pub use reads::StaleRead;
 pub use roles::{Campaign, ServerRole};
-pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, StoreWait, Write, WriteKind};
+pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, StoreWait, Write, WriteKind, WriteLoss};
 
 /// All facts from which the verdict, the events and the timeline are made.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -75,7 +75,7 @@ pub struct Facts {
     pub sweeps: Vec<Sweep>,
     /// Other events, in order.
     pub incidents: Vec<Incident>,
-    /// Acknowledged writes that a store had lost when it restarted.
+    /// Acknowledged writes that a store has lost in a restart or a failover.
     pub lost_writes: u64,
 }
 

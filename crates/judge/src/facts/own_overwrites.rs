@@ -60,6 +60,6 @@ impl Write {
     /// Returns the number of the item, if the store has accepted it as its value. An item with effects adds them instead.
     fn stored_value(&self) -> Option<u32> {
         let WriteKind::Item { item, effects: 0 } = self.kind else { return None };
-        (self.accepted && self.part.is_none()).then_some(item)
+        (self.accepted && self.lost.is_none() && self.part.is_none()).then_some(item)
     }
 }

@@ -64,6 +64,20 @@ pub struct Write {
     pub fence: Option<u64>,
     /// Reason for the decision, in words.
     pub reason: String,
+    /// `None` unless the newest primary of the store's database lacks the accepted write.
+    pub lost: Option<WriteLoss>,
+    pub record: RecordId,
+}
+
+/// Loss of a write in a failover.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct WriteLoss {
+    /// Start of the primary that lacks the write, or the time of a write that a replaced primary has accepted.
+    pub at: SimTime,
+    /// The primary that lacks the write.
+    pub primary: ProcessId,
+    /// True if the writer was told that it had succeeded.
+    pub is_acknowledged: bool,
     pub record: RecordId,
 }
 
@@ -134,13 +148,19 @@ impl Write {
         topology.kind_of(self.store)?.guard().partition(Item { number, effects, first: 0 })
     }
 
-    /// Returns true if the write did damage: it corrupted data, repeated effects, or was accepted without the lock.
+    /// Returns true if the write did damage: it corrupted data, repeated effects, was accepted without the lock, or was
+    /// acknowledged and lost.
     ///
     /// This looks at the write alone. A version check can make such a write harmless, and another one can
     /// [replace its worker's newer value](Facts::overwrites_own_value). So only
     /// [`Assessment::is_unsafe`](crate::assessment::Assessment::is_unsafe) tells if the run has damage.
     pub fn does_damage(&self) -> bool {
-        self.accepted && (self.corrupting || self.unlocked || self.duplicates > 0)
+        self.accepted && (self.corrupting || self.unlocked || self.duplicates > 0 || self.is_lost_ack())
+    }
+
+    /// Returns true if a failover has lost the write although it was acknowledged.
+    pub fn is_lost_ack(&self) -> bool {
+        self.lost.is_some_and(|loss| loss.is_acknowledged)
     }
 }
 

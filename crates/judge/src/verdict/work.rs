@@ -25,7 +25,11 @@ impl UnfinishedJob {
     /// Returns the indices of the items of which the store has accepted no part.
     pub fn missing_items(self, facts: &Facts) -> Vec<u32> {
         let mut is_written = vec![false; self.items as usize];
-        for write in facts.writes.iter().filter(|write| write.store == self.store && write.accepted) {
+        for write in facts
+            .writes
+            .iter()
+            .filter(|write| write.store == self.store && write.accepted && write.lost.is_none())
+        {
             if let WriteKind::Item { item, .. } = write.kind
                 && let Some(is_written) = is_written.get_mut(item as usize)
             {

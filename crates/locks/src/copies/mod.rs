@@ -11,6 +11,7 @@
 mod backlog;
 mod failover;
 mod replication;
+mod table;
 mod votes;
 mod wait;
 
@@ -23,6 +24,7 @@ pub(crate) use self::backlog::Backlog;
 pub(crate) use self::failover::connect;
 use self::replication::{PING_EPOCH, PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
+pub use self::table::{Primary, Table};
 use self::votes::Votes;
 pub use self::wait::Acknowledgement;
 use self::wait::DeferredReply;
@@ -95,6 +97,7 @@ pub struct Copies {
     data: Rc<AnyService>,
     /// The data after its last change that must reach the disk.
     logged: Rc<AnyService>,
+    table: Option<Table>,
     /// Number of the failover that promoted the known primary.
     epoch: u64,
     is_primary: bool,
@@ -130,6 +133,7 @@ impl Copies {
             config,
             logged: Rc::clone(&data),
             data,
+            table: None,
             epoch: 1,
             primary: 0,
             started_at: Mono::default(),
@@ -173,11 +177,19 @@ impl Copies {
     /// Schedules the replication if a step has changed the data, and defers the replies that wait for it.
     fn after_step(&mut self, now: Mono, out: &mut ServiceOutput) {
         if out.must_persist {
-            self.offset += 1;
             self.logged = Rc::clone(&self.data);
-            self.backlog.hold_back(self.state(), now + self.config.lag);
+            self.log_change(now);
             self.defer_replies(now, out);
         }
+    }
+
+    fn log_change(&mut self, now: Mono) {
+        self.offset += 1;
+        self.backlog.hold_back(self.state(), now + self.config.lag);
+    }
+
+    fn serves(&self, now: Mono) -> bool {
+        self.is_primary && self.asks_until.is_none_or(|until| until <= now)
     }
 
     /// Starts the service with the logged data.
@@ -217,7 +229,7 @@ impl Service for Copies {
     }
 
     fn on_request(&mut self, caller: Caller, request: &crate::Request, now: Now, out: &mut ServiceOutput) {
-        let serves = self.is_primary && self.asks_until.is_none_or(|until| until <= now.mono);
+        let serves = self.serves(now.mono);
         let refusal = match request {
             crate::Request::Claim(_) if !serves => Reply::Failed("not the primary").into(),
             _ if !serves => kinds::Reply::NoLeader,

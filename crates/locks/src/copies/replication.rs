@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use kernel::{Mono, ProcessId, Span};
 
-use super::Copies;
 use super::votes::Votes;
+use super::{Copies, Table};
 use crate::kinds::AnyService;
 use crate::service::{HeldGrant, ServiceOutput};
 use crate::{Note, kinds};
@@ -46,6 +46,8 @@ pub struct State {
     offset: u64,
     #[text(skip)]
     data: Rc<AnyService>,
+    #[text(skip)]
+    table: Option<Table>,
 }
 
 impl State {
@@ -85,7 +87,7 @@ impl Copies {
 
     pub(super) fn state(&self) -> Rc<State> {
         let Self { epoch, started_at, offset, .. } = *self;
-        Rc::new(State { epoch, started_at, offset, data: Rc::clone(&self.logged) })
+        Rc::new(State { epoch, started_at, offset, data: Rc::clone(&self.logged), table: self.table.clone() })
     }
 
     pub(super) fn send_vote(&self, out: &mut ServiceOutput) {
@@ -132,7 +134,7 @@ impl Copies {
         self.peers[index].last_heard = Some(now);
         self.votes = Votes::default();
         self.awaits_answer = false;
-        let State { epoch, started_at, offset, ref data } = *state;
+        let State { epoch, started_at, offset, ref data, ref table } = *state;
         let version = (epoch, Reverse(index), started_at, offset);
         if version < self.version() {
             return; // The message was delayed; a newer state is already here.
@@ -142,6 +144,7 @@ impl Copies {
         self.primary = index;
         (self.started_at, self.offset) = (started_at, offset);
         (self.data, self.logged) = (Rc::clone(data), Rc::clone(data));
+        self.table.clone_from(table);
         if was_primary {
             // Grants made by the old primary since the failover are lost.
             out.note(Note::Restarted { leases: state.grants().iter().map(|grant| grant.lease).collect() });

@@ -3,7 +3,6 @@
 use kernel::{Mono, Span};
 
 use super::Copies;
-use super::replication::PeerStatus;
 use crate::service::{Caller, ServiceOutput};
 use crate::{claim, kinds};
 
@@ -34,6 +33,14 @@ impl Copies {
         }
     }
 
+    /// Returns the number of changes that enough replicas have.
+    pub(super) fn confirmed_offset(&self) -> u64 {
+        let Some(others) = self.replicas_needed().checked_sub(1) else { return self.offset };
+        let offsets = || self.replicas().map(|replica| replica.offset);
+        let is_confirmed = |offset: &u64| offsets().filter(|other| other >= offset).count() > others;
+        offsets().filter(is_confirmed).max().unwrap_or(0)
+    }
+
     /// Defers the replies to the latest change that have to wait.
     pub(super) fn defer_replies(&mut self, now: Mono, out: &mut ServiceOutput) {
         if self.replicas_needed() == 0 {
@@ -55,10 +62,9 @@ impl Copies {
 
     /// Sends the replies whose change enough replicas have, and fails those that have timed out.
     pub(super) fn answer_deferred(&mut self, now: Mono, out: &mut ServiceOutput) {
-        let (needed, mut deferred) = (self.replicas_needed(), std::mem::take(&mut self.deferred));
+        let (confirmed, mut deferred) = (self.confirmed_offset(), std::mem::take(&mut self.deferred));
         deferred.retain(|deferred| {
-            let has_change = |replica: &&PeerStatus| replica.offset >= deferred.offset;
-            if self.replicas().filter(has_change).count() >= needed {
+            if deferred.offset <= confirmed {
                 out.reply(deferred.caller, deferred.reply.clone());
             } else if deferred.until.is_some_and(|until| now >= until) {
                 out.reply(deferred.caller, claim::Reply::NotEnoughReplicas);

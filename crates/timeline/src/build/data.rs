@@ -167,6 +167,9 @@ fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
         .filter_map(|write| Some((write, builder.x(write.at)?)));
     let Some((write, x)) = in_view.next() else { return };
     let text = match builder.scene.facts.overwritten_by(write) {
+        _ if write.is_lost_ack() => {
+            format!("{} write is lost", possessive(builder.scene.topology.name(write.worker)))
+        }
         Some(lost) if !builder.scene.topology.only_appends(write.store) => {
             format!("{} data is overwritten", possessive(builder.scene.topology.name(lost.worker)))
         }

@@ -2,9 +2,9 @@
 //! deciding vote. The leader lease that ends meanwhile is here, too.
 
 use document::text::possessive;
-use kernel::SimTime;
+use kernel::{ProcessId, SimTime};
 use scenario::Group;
-use scenario::facts::{LeaderTerm, Lease};
+use scenario::facts::LeaderTerm;
 use scenario::focus::{ElectionEvent, FocusMark, LeaseEvent, MarkSubject};
 
 use crate::build::builder::LayoutBuilder;
@@ -20,10 +20,13 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             // A chip says the same.
             MarkSubject::Lease(_, LeaseEvent::Copied { .. }) if builder.has_logs() => {}
             MarkSubject::Lease(lease, LeaseEvent::Copied { .. }) => {
-                copy(builder, &facts.leases[lease], mark, true);
+                copy(builder, facts.leases[lease].worker, "lock", mark, true);
             }
             MarkSubject::Lease(lease, LeaseEvent::NotCopied { .. }) => {
-                copy(builder, &facts.leases[lease], mark, false);
+                copy(builder, facts.leases[lease].worker, "lock", mark, false);
+            }
+            MarkSubject::WriteNotCopied(write) => {
+                copy(builder, facts.writes[write].worker, "write", mark, false)
             }
             MarkSubject::Election(_, ElectionEvent::LastHeartbeat) => timeout(builder, mark),
             MarkSubject::Election(term, ElectionEvent::DecidingVote) => {
@@ -50,12 +53,12 @@ fn label_from_start(hue: Hue) -> BarLabel {
     BarLabel { hue, priority: 2, style: LabelStyle::LeaderTerm, positions: at_start }
 }
 
-fn copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, arrives: bool) {
+fn copy(builder: &mut LayoutBuilder<'_>, worker: ProcessId, noun: &str, mark: &FocusMark, arrives: bool) {
     let Some((before, after)) = follower_bar(builder, mark) else { return };
-    let (scene, hue) = (builder.scene, builder.hue(lease.worker));
-    let (role, owner) = (role_texts(scene, Role::Follower)[0], possessive(scene.topology.name(lease.worker)));
+    let (scene, hue) = (builder.scene, builder.hue(worker));
+    let (role, owner) = (role_texts(scene, Role::Follower)[0], possessive(scene.topology.name(worker)));
     let (short, room) = if arrives { ("copy", after) } else { ("no copy", before.with(&after)) };
-    let long = format!("{short} of {owner} lock");
+    let long = format!("{short} of {owner} {noun}");
     builder.label_bar(room, label_from_start(hue), &[&format!("{role}, {long}"), &long, short]);
 }
 

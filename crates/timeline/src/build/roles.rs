@@ -147,6 +147,7 @@ fn follower(builder: &mut LayoutBuilder<'_>, server: ProcessId) {
             matches!(
                 mark.subject,
                 MarkSubject::Lease(_, LeaseEvent::Copied { .. } | LeaseEvent::NotCopied { .. })
+                    | MarkSubject::WriteNotCopied(_)
             )
         };
         let has_stepped_down =

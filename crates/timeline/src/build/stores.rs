@@ -207,6 +207,7 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
 /// The most important fact about a write that a store has accepted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Accepted {
+    Lost,
     AfterMarker,
     Retry,
     Stale,
@@ -231,7 +232,9 @@ impl Accepted {
             |mark: &FocusMark| matches!(mark.subject, MarkSubject::Write(_, WriteRole::SetsMarker));
         let follows_marker =
             scene.facts.expired_before(write).is_some() && scene.marks().iter().any(sets_marker);
-        Some(if follows_marker && !write.stale && !write.unlocked {
+        Some(if write.is_lost_ack() {
+            Self::Lost
+        } else if follows_marker && !write.stale && !write.unlocked {
             Self::AfterMarker
         } else if is_retry(scene, write) {
             Self::Retry
@@ -275,6 +278,7 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
             "old epoch: a majority rejected".to_owned()
         }
         (None, ..) => format!("{refusal}, rejected"),
+        (Some(Accepted::Lost), ..) => "accepted, but lost".to_owned(),
         (Some(Accepted::AfterMarker), ..) => "marker expired: duplicate".to_owned(),
         (Some(Accepted::Retry), ..) => "retry after a timeout accepted".to_owned(),
         (Some(Accepted::Stale), Some(token), Some(fence)) if token == fence => {

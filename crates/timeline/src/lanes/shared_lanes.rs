@@ -69,7 +69,10 @@ impl<'a> Story<'a> {
         for mark in scene.marks().iter().filter(|mark| mark.process == process) {
             if matches!(
                 mark.subject,
-                MarkSubject::Lease(..) | MarkSubject::Election(..) | MarkSubject::LeaderLease { .. }
+                MarkSubject::Lease(..)
+                    | MarkSubject::WriteNotCopied(_)
+                    | MarkSubject::Election(..)
+                    | MarkSubject::LeaderLease { .. }
             ) {
                 add(Shown::Mark(mark.subject), mark.at, Some(mark.at));
             }

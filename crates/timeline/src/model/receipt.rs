@@ -53,6 +53,8 @@ pub(crate) struct Items {
     count: u64,
     order: Order,
     pub(crate) repeated: u64,
+    /// True if a failover has lost them all.
+    pub(crate) are_lost: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -84,7 +86,7 @@ impl Items {
                 begun.until = at;
                 begun.repeated += repeated;
             } else {
-                all.push(Self::one(item, writer, at, repeated));
+                all.push(Self { are_lost: write.lost.is_some(), ..Self::one(item, writer, at, repeated) });
             }
         }
         all
@@ -106,6 +108,7 @@ impl Items {
             count: 1,
             order: Order::Consecutive,
             repeated,
+            are_lost: false,
         }
     }
 
@@ -125,6 +128,7 @@ impl Items {
             count: self.count + later.count,
             order,
             repeated: self.repeated + later.repeated,
+            are_lost: self.are_lost && later.are_lost,
             ..self
         }
     }
@@ -168,6 +172,13 @@ pub fn describe_receipts(scene: &Scene<'_>) -> String {
             sentences.push(format!("{name} accepted {first}, and again {again}{so_far}."));
         } else if !first.is_empty() {
             sentences.push(format!("{name} accepted {first}{so_far}."));
+        }
+        let lost = listed(
+            scene,
+            Items::of(scene, store.process, false, &|write| is_shown(write) && write.lost.is_some()),
+        );
+        if !lost.is_empty() {
+            sentences.push(format!("A failover lost {lost}."));
         }
         if let Some(missing) = Items::never_written(scene, store).reduce(Items::followed_by) {
             sentences.push(format!("{name} never got {}.", missing.text()));

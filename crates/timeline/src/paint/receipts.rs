@@ -49,6 +49,8 @@ pub(super) fn paper(pen: &mut dyn Pen, receipt: &Receipt) {
     let outline = outline(receipt.rect.grown(-0.5, -0.5));
     if receipt.repeated > 0 {
         pen.shape(&outline, Tint::Bad);
+    } else if receipt.items.are_lost {
+        pen.with_dashes(3.0, 2.0, |pen| pen.line(&outline, 1.0, Tint::of(receipt.hue)));
     } else {
         pen.shape(&outline, Tint::wash(receipt.hue));
         pen.line(&outline, 1.0, Tint::of(receipt.hue));

@@ -28,6 +28,7 @@ mod sentinels;
 mod shutdowns;
 mod standbys;
 mod supervised_work;
+mod table_with_standbys;
 mod unstated_standby;
 mod zookeeper;
 

@@ -96,7 +96,7 @@ fn the_standby_gets_a_free_name() {
 }
 
 #[test]
-fn a_store_in_the_same_database_is_unknown_instead() {
+fn a_store_in_the_same_database_loses_a_write() {
     let text = JOB
         .replace("fenced-row", "session-checked")
         .replace("{ claim = \"db\" }", "{ read = \"db\" }")
@@ -104,5 +104,5 @@ fn a_store_in_the_same_database_is_unknown_instead() {
         .replace("45s", "2s");
     let marks =
         [&[][..], &[NO_STANDBY]].map(|fact| of_compare(&document(&text, fact), LockTable::OWN).mark());
-    assert_eq!(marks, [Mark::Unknown, Mark::NoneFound]);
+    assert_eq!(marks, [Mark::Damage, Mark::NoneFound]);
 }

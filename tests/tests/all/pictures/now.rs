@@ -83,9 +83,9 @@ fn check_roles(run: &Run, view: &SystemView, name: &str) {
         }
         let actual = match world.machine(process) {
             _ if world.health(process) == Health::Down => None,
-            Actor::Lock(Server::Etcd(server), _) => Some(word(server.raft().role())),
-            Actor::Lock(Server::Member(member), _) => Some(word(member.raft().role())),
-            Actor::Lock(Server::Single(server), _) if let AnyService::Copies(redis) = server.service() => {
+            Actor::Lock(Server::Etcd(server), ..) => Some(word(server.raft().role())),
+            Actor::Lock(Server::Member(member), ..) => Some(word(member.raft().role())),
+            Actor::Lock(Server::Single(server), ..) if let AnyService::Copies(redis) = server.service() => {
                 Some(if redis.is_primary() { "primary" } else { "replica" })
             }
             _ => None,

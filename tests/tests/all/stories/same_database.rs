@@ -124,7 +124,6 @@ fn what_the_database_cannot_check_is_refused() {
     for (story, path, value, blamed) in [
         ("lease-row", "lock.timestamps", "client", "store.orders.kind"),
         ("lease-row", "store.orders.host", "other", "store.orders.host"),
-        ("lease-row", "lock.nodes", "['n1', 'n2']", "lock.nodes"),
         ("lease-row", "fault", restore, "fault.f.backup_of"),
         ("advisory-connection", "lock.pooler", "transaction", "store.orders.kind"),
         ("advisory-connection", "worker.A.sidecar", "agent", "store.orders.kind"),

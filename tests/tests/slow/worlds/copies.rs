@@ -1,7 +1,11 @@
 //! Random worlds whose lock has standbys, backups, regions or no disk.
 
+use std::cmp::Reverse;
+
+use actors::Actor;
 use document::Document;
-use scenario::{Trial, simulate};
+use locks::Server;
+use scenario::{Run, Trial, simulate};
 
 use super::draw::{Kind, RandomScenario};
 use super::locks::Guarantees;
@@ -10,9 +14,10 @@ use crate::sampling::sample;
 
 const THREE: (&str, &str) = ("lock.nodes", "['n1', 'n2', 'n3']");
 const SOON: (&str, &str) = ("lock.down_after", "2s");
+const TABLE: (&str, &str) = ("store.S1.kind", "session-checked");
 
 /// Kinds of lock, each with the keys of a mode.
-const MODES: [(&str, &[(&str, &str)]); 12] = [
+const MODES: [(&str, &[(&str, &str)]); 15] = [
     ("message-queue", &[THREE, SOON]),
     ("message-queue", &[("lock.persistence", "none"), ("lock.clock", "wall")]),
     (
@@ -23,6 +28,9 @@ const MODES: [(&str, &[(&str, &str)]); 12] = [
     ("postgres-row", &[THREE, SOON, ("lock.synchronous_standbys", "1")]),
     ("postgres-row", &[("lock.sync_every", "3s")]),
     ("postgres-advisory", &[THREE, SOON]),
+    ("postgres-row", &[THREE, SOON, TABLE]),
+    ("postgres-row", &[THREE, SOON, TABLE, ("lock.synchronous_standbys", "1")]),
+    ("postgres-advisory", &[THREE, SOON, TABLE]),
     ("hazelcast", &[THREE, ("lock.session_heartbeat", "500ms")]),
     ("hazelcast", &[THREE, ("lock.session_heartbeat", "500ms"), ("lock.cp_subsystem", "true")]),
     ("dynamodb-item", &[THREE, ("lock.switch_region", "true")]),
@@ -40,6 +48,22 @@ fn in_mode(world: &RandomScenario, (kind, keys): (&str, &[(&str, &str)])) -> Opt
     document.scenario().is_ok().then_some(document)
 }
 
+/// Compares the facts with the row of the newest primary, whose version counts its writes.
+fn table_has_the_writes_that_are_not_lost(run: &Run) {
+    let newest = run.facts.leader_terms.iter().max_by_key(|term| (term.term, Reverse(term.process)));
+    let (Some(table), Some(term)) = (run.topology.table, newest.filter(|term| term.until.is_none())) else {
+        return;
+    };
+    let world = run.world_at(run.end()).unwrap();
+    let Actor::Lock(Server::Single(server), _, Some(of_server)) = world.machine(term.process) else {
+        panic!("the server has no table")
+    };
+    let version =
+        of_server.row(server.as_primary(world.readings(term.process).mono).unwrap()).version as usize;
+    let accepted = || run.facts.writes.iter().filter(|write| write.store == table && write.accepted);
+    assert_eq!(accepted().filter(|write| write.lost.is_none()).count(), version);
+}
+
 #[test]
 fn a_world_is_sane_in_each_mode_and_its_run_is_explained() {
     let mut counts = [0; MODES.len()];
@@ -54,6 +78,7 @@ fn a_world_is_sane_in_each_mode_and_its_run_is_explained() {
             let run = simulate(&scenario).explained();
             invariants::check(&world, &scenario, &run);
             assert_eq!(Trial::new(&scenario).verdict(), run.verdict);
+            table_has_the_writes_that_are_not_lost(&run);
             *count += 1;
         }
     });

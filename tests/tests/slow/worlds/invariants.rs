@@ -205,7 +205,7 @@ fn writes(run: &Run) {
             let to_it = matches!(
                 &record.what,
                 RecordKind::Sent { to, msg: Msg::Store(stores::Msg::Request { .. } | stores::Msg::Journal(_)), .. }
-                    if *to == write.store || run.topology.journal_of(*to).is_some_and(|(of, _)| of == write.store)
+                    if run.topology.store_at(*to) == write.store || run.topology.journal_of(*to).is_some_and(|(of, _)| of == write.store)
             );
             to_it && record.process == write.worker && record.at == write.sent
         });

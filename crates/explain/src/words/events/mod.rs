@@ -105,6 +105,7 @@ pub fn events(facts: &Facts, topology: &Topology, scenario: &Scenario, end: SimT
     writer.messages();
     writer.beliefs();
     writer.writes();
+    writer.lost_writes();
     writer.answers();
     writer.expired_entries();
     writer.sweeps();

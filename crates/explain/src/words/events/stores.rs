@@ -2,13 +2,15 @@
 
 use document::model::EventKind;
 use document::text::possessive;
-use judge::facts::{Belief, EntryKind, IncidentKind, RowState, Sweep, SweepKind, Write, WriteKind};
+use judge::facts::{
+    Belief, EntryKind, IncidentKind, RowState, Sweep, SweepKind, Write, WriteKind, WriteLoss,
+};
 use kernel::ProcessId;
 use stores::FenceSwitch;
 
 use super::write_groups::{ItemParts, WriteGroups, is_bad};
 use super::{EventWriter, Tone};
-use crate::words::phrases::{effect_words, quantity};
+use crate::words::phrases::{effect_words, plural, quantity};
 
 /// Says what a write carries for the store's check. Without `is_told`, says only that a token is
 /// missing.
@@ -72,6 +74,23 @@ impl EventWriter<'_> {
                 }
                 WriteKind::Raise | WriteKind::Item { .. } | WriteKind::Finish => self.refusal(write),
             }
+        }
+    }
+
+    /// Reports the writes that a failover has lost. Those of one worker that one primary lacks share an event.
+    pub(super) fn lost_writes(&mut self) {
+        let lost: Vec<_> = self.facts.writes.iter().filter_map(|write| Some((write, write.lost?))).collect();
+        let key = |(write, loss): &(&Write, WriteLoss)| (write.worker, loss.primary, loss.is_acknowledged);
+        for same in lost.chunk_by(|one, next| key(one) == key(next)) {
+            let (first, loss) = same[0];
+            let (owner, what) = (possessive(self.name(first.worker)), self.write_name(first));
+            let more = match same.len() as u64 - 1 {
+                0 => String::new(),
+                more => format!(" and {}", plural(more, "later write", "later writes")),
+            };
+            let (tone, told) = if loss.is_acknowledged { (Tone::Bad, "") } else { (Tone::Plain, "un") };
+            let text = format!("{} lacks {owner} {told}acknowledged {what}{more}", self.name(loss.primary));
+            self.add_event(loss.at, first.store, EventKind::RolledBack, tone, loss.record, text);
         }
     }
 

@@ -218,6 +218,9 @@ impl<'a> Line<'a> {
                     .or_else(|| self.never_granted())
                     .or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
             ],
+            (_, Some(_)) if finding == Finding::LostWrite => {
+                [self.said(|event| matches!(event, Event::LostWrite(..))), None]
+            }
             (_, Some(write)) if write.stale => {
                 let loss = self.loss();
                 let whole = |loss| self.reissued(loss, write).or_else(|| self.misled_check(loss, write));

@@ -256,6 +256,15 @@ impl Narrator<'_> {
                     format!("write from {sent} took effect at {at}, after its write from {later}"),
                 )
             }
+            Event::LostWrite(write, loss) => {
+                let primary = topology.name(loss.primary);
+                let why = if loss.at == write.at {
+                    format!("{primary} had replaced the server that took it")
+                } else {
+                    format!("{primary} had no copy of it")
+                };
+                self.wrote(write).then(&format!(", but the write was lost: {why}"))
+            }
             Event::Unlocked => by(format!("wrote at {at} without the lock, while another worker held it")),
             Event::Rejected(write) => {
                 Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))

@@ -18,6 +18,7 @@ pub(super) fn total(run: &Explainer<'_>, group: &WriteGroup, own: ProcessId) -> 
         GroupKind::StaleAccepted => "stale writes were accepted",
         GroupKind::Repeated => "writes repeated earlier ones",
         GroupKind::Unlocked => "writes were accepted without the lock",
+        GroupKind::Lost => "acknowledged writes were lost",
         GroupKind::Late => "writes were late",
         GroupKind::StaleRejected => "stale writes were rejected",
         GroupKind::ValidRejected => "valid writes were rejected",

@@ -12,6 +12,7 @@ mod request_map;
 mod roles;
 mod store_waits;
 mod stores;
+mod table;
 mod work;
 
 use std::fmt;
@@ -103,6 +104,7 @@ pub(crate) struct FoldState {
     restored: Map<ProcessId, ()>,
     /// Answers of each journal's nodes.
     journals: Map<ProcessId, self::journal::Journal>,
+    commits: self::table::Commits,
     /// Entries of the stores that have a lifetime.
     entries: Map<(ProcessId, ::stores::Key), StoredEntry>,
     /// Wait in which each worker last found its lock held, and the version of the record that it
@@ -276,11 +278,13 @@ impl Fold<'_> {
                     self.lock_held(id, record, msg);
                 }
             }
-            Msg::Store(::stores::Msg::Reply { answer, .. }) => {
+            Msg::Store(::stores::Msg::Reply { id: request, answer, .. }) => {
                 if !matches!(**answer, ::stores::Answer::Retry(_)) {
                     self.request_ends(record.process, record.at);
                 }
                 if let ::stores::Answer::Accepted(before) = &**answer {
+                    self.commit_acknowledged(record.process, *request);
+                    let from = &self.topology.store_at(*from);
                     // An answer to a statement does not mean that its transaction is committed.
                     let is = self.state.versions.get(from).copied().unwrap_or(0);
                     let told = (u64::from(before.version) + 1).min(is);

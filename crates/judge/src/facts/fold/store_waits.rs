@@ -10,6 +10,8 @@ use crate::facts::StoreWait;
 #[derive(Clone)]
 pub(super) struct OpenRequest {
     store: ProcessId,
+    /// Process that the request was sent to.
+    server: ProcessId,
     from: SimTime,
     /// True if the trace has its message. A recording has neither requests nor answers as messages.
     is_sent: bool,
@@ -27,7 +29,8 @@ impl Fold<'_> {
                 self.state.facts.store_waits[wait].is_repeated = true;
             }
         } else {
-            let open = OpenRequest { store, from: at, is_sent: false, is_due: false, wait: None };
+            let open =
+                OpenRequest { store, server: store, from: at, is_sent: false, is_due: false, wait: None };
             self.state.open_requests.insert(worker, open);
         }
     }
@@ -51,6 +54,9 @@ impl Fold<'_> {
         };
         let Some(open) = self.state.open_requests.get_mut(&worker) else { return };
         open.is_due = is_due;
+        if is_due {
+            open.server = to;
+        }
         let is_lost = !matches!(delivery, Delivery::Arrives(_) | Delivery::ArrivesTwice(..));
         if is_lost || (is_due && self.is_stopped(to, record.at)) {
             self.wait_begins(worker);
@@ -59,7 +65,7 @@ impl Fold<'_> {
 
     /// Begins the waits of the workers to which a store that is paused or down owes a reply.
     pub(super) fn wait_for_stopped_stores(&mut self, at: SimTime) {
-        let is_held_up = |open: &OpenRequest| open.is_due && self.is_stopped(open.store, at);
+        let is_held_up = |open: &OpenRequest| open.is_due && self.is_stopped(open.server, at);
         let waiting: Vec<ProcessId> = self
             .state
             .open_requests

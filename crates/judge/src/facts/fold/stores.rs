@@ -5,7 +5,7 @@ use locks::ClockReading;
 use stores::{Change, Effects, Key, Op, Rejection, StateEntry};
 
 use super::Fold;
-use crate::facts::{EntryKind, ExpiredEntry, IncidentKind, Part, RowStep, Write, WriteKind};
+use crate::facts::{EntryKind, ExpiredEntry, IncidentKind, Part, RowStep, Write, WriteKind, WriteLoss};
 use actors::types::SimTypes;
 
 /// Entry of a store that has a lifetime.
@@ -63,9 +63,10 @@ impl Fold<'_> {
     }
 
     pub(super) fn store(&mut self, id: RecordId, record: &Record<SimTypes>, note: &stores::Note) {
-        let Record { at, process: store, .. } = *record;
+        let Record { at, process: server, .. } = *record;
+        let store = self.topology.store_at(server);
         match note {
-            stores::Note::Decision(decision) => self.record_decision(id, at, store, decision),
+            stores::Note::Decision(decision) => self.record_decision(id, at, server, decision),
             stores::Note::Answered { to, id: asked, version } => {
                 if let Some(asked) = self.state.asked.get(*to, u64::from(*asked))
                     && let Some(grant) = self.grant_of(store, *to, asked.under)
@@ -99,6 +100,7 @@ impl Fold<'_> {
                 self.incident(id, at, *from, IncidentKind::RolledBack { store, items, why });
             }
             stores::Note::Journal(note) => self.journal(id, record, note),
+            stores::Note::Opened(row) if server != store => self.table_opened(id, at, server, row),
             stores::Note::Opened(row) => {
                 let is = u64::from(row.version);
                 let acked = self.state.acked_since_boot.insert(store, is).unwrap_or(0);
@@ -140,9 +142,10 @@ impl Fold<'_> {
         &mut self,
         id: RecordId,
         at: SimTime,
-        store: ProcessId,
+        server: ProcessId,
         decision: &stores::Decision,
     ) {
+        let store = self.topology.store_at(server);
         let kind = match decision.op {
             Op::Raise(_) => WriteKind::Raise,
             Op::Write(_, item) | Op::Part(_, item) => {
@@ -159,19 +162,22 @@ impl Fold<'_> {
         let accepted = decision.rejection.is_none();
         let grant = self.grant_of(store, worker, under);
         let stale = self.is_stale(store, grant);
-        let duplicates = if accepted { self.apply(store, decision.op) } else { 0 };
+        let primary = if accepted && server != store { self.newer_primary(server) } else { None };
+        let lost = primary.map(|primary| WriteLoss { at, primary, is_acknowledged: false, record: id });
+        let takes_effect = accepted && lost.is_none();
+        let duplicates = if takes_effect { self.apply(store, decision.op) } else { 0 };
         let kind_of_store = self.topology.kind_of(store);
         let has_keys = self.topology.check_of(store) == stores::StoreCheck::IdempotencyKey;
         let corrupting = stale
-            && accepted
+            && takes_effect
             && (!has_keys || duplicates > 0)
             && grant
                 .is_some_and(|grant| self.state.touched.get(&store).is_some_and(|&touched| touched > grant));
-        let unlocked = !stale && self.is_unlocked(store, worker);
+        let unlocked = !stale && lost.is_none() && self.is_unlocked(store, worker);
         if let Some(grant) = grant {
             self.touch(store, grant);
         }
-        if accepted {
+        if takes_effect {
             self.row(at, store, &decision.row);
         }
         if accepted && stale && kind != WriteKind::Raise {
@@ -215,8 +221,12 @@ impl Fold<'_> {
             duplicates,
             fence,
             reason,
+            lost,
             record: id,
         });
+        if accepted && server != store {
+            self.commit(decision);
+        }
     }
 
     /// Returns true if the store's lock has a newer grant than this one. While this one lasts, a grant to the same worker
@@ -251,7 +261,7 @@ impl Fold<'_> {
     }
 
     /// Records the effects of an accepted write. Returns how many of them had been applied before.
-    fn apply(&mut self, store: ProcessId, op: Op) -> u64 {
+    pub(super) fn apply(&mut self, store: ProcessId, op: Op) -> u64 {
         let effects = self.topology.kind_of(store).and_then(|kind| kind.guard().effects(op));
         let Some(Effects { of, first, count }) = effects else { return 0 };
         self.state.applied.entry((store, of)).or_default().add(first, first.saturating_add(count))

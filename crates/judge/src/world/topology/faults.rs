@@ -182,6 +182,7 @@ fn role(name: &str) -> Option<Role> {
 fn target(name: &str, topology: &Topology) -> Target<Role> {
     match (role(name), topology.process(name), topology.host(name)) {
         (Some(role), _, _) => Target::Role(role),
+        (None, Some(process), _) if topology.table == Some(process) => Target::Role(Role::Leader),
         (None, Some(process), _) => Target::Process(process),
         (None, None, Some(host)) => Target::Host(host),
         (None, None, None) => unreachable!("the document was checked, so `{name}` exists"),
@@ -203,12 +204,12 @@ fn notes_from(target: Target<Role>, verb: Verb, topology: &Topology) -> Target<R
 fn side(names: &Names, topology: &Topology) -> Side<Role> {
     let mut targets = Vec::new();
     for name in names.iter() {
-        match group_by_name(name) {
-            Some(group) => {
-                targets.extend(topology.group(group).map(|member| Target::Process(member.process)))
-            }
-            None if name == "others" => return Side::Others,
-            None => targets.push(target(name, topology)),
+        if name == "others" {
+            return Side::Others;
+        }
+        match topology.endpoints(name).as_slice() {
+            [] if group_by_name(name).is_none() => targets.push(target(name, topology)),
+            processes => targets.extend(processes.iter().copied().map(Target::Process)),
         }
     }
     Side::Targets(targets)

@@ -87,6 +87,8 @@ pub struct Topology {
     pub sidecars: Vec<(ProcessId, ProcessId)>,
     /// Journals with their nodes. The first node has the store's name.
     pub journals: Vec<(ProcessId, Rc<[ProcessId]>)>,
+    /// The store that is a table in a database with standbys. The servers carry out its requests, and get its faults.
+    pub table: Option<ProcessId>,
 }
 
 impl Topology {
@@ -165,6 +167,23 @@ impl Topology {
         Some((journal.0, &journal.1))
     }
 
+    /// Returns the store for which a process answers.
+    pub fn store_at(&self, process: ProcessId) -> ProcessId {
+        self.table.filter(|_| self.members[process.index()].group == Group::LockService).unwrap_or(process)
+    }
+
+    /// Returns the processes that a name or a group word stands for on the network.
+    fn endpoints(&self, name: &str) -> Vec<ProcessId> {
+        let mut all: Vec<ProcessId> = match group_by_name(name) {
+            Some(group) => self.group(group).map(|member| member.process).collect(),
+            None => self.process(name).into_iter().collect(),
+        };
+        if self.table.is_some_and(|table| all.contains(&table)) {
+            all.extend(self.group(Group::LockService).map(|server| server.process));
+        }
+        all
+    }
+
     fn add(&mut self, name: &str, host: Option<&str>, group: Group) -> ProcessId {
         let process = ProcessId(self.members.len() as u16);
         let host_name = host.unwrap_or(name);
@@ -201,12 +220,16 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
     workers::retransmissions(scenario, &topology, &mut plan);
     let service = service::Service::new(&scenario.lock, &topology);
     scenario.lock.connect(&service.members(), &mut plan);
-    let mut database: Vec<ProcessId> = topology.only_server().into_iter().collect();
-    database.extend(stores::in_database(scenario, &topology).iter().map(|(store, _)| store));
-    plan.join(database);
+    if let Some(server) = topology.only_server() {
+        let stores = stores::in_database(scenario, &topology).into_iter().map(|(store, _)| store);
+        plan.join(std::iter::once(server).chain(stores).collect());
+    }
     for member in &topology.members {
         let (actor, disk_latency) = match member.group {
-            Group::LockService => (service.server(member.process), scenario.lock.disk_latency().0),
+            Group::LockService => (
+                service.server(member.process, stores::table(scenario, &topology)),
+                scenario.lock.disk_latency().0,
+            ),
             Group::Others if topology.lock_owner(member.process) != member.process => {
                 (workers::sidecar(scenario, &topology, member.process), Span::ZERO)
             }
@@ -271,6 +294,9 @@ fn add_processes(scenario: &Scenario) -> Topology {
     for store in &scenario.store {
         let process = topology.add(&store.name, store.host.as_deref(), Group::Stores);
         topology.stores.push((process, store.settings.build()));
+        if store.is_in_database_of(&scenario.lock) && scenario.lock.replicas().is_some() {
+            topology.table = Some(process);
+        }
         if store.properties().is_replicated {
             let others = store.settings.nodes().iter();
             let mut nodes = vec![process];
@@ -334,10 +360,13 @@ fn host_spec(scenario: &Scenario, name: &str) -> HostSpec {
 fn hosts_of<'a>(names: impl Iterator<Item = &'a str>, topology: &Topology) -> Option<Vec<HostId>> {
     let mut hosts = Vec::new();
     for name in names {
-        match group_by_name(name) {
-            Some(group) => hosts.extend(topology.group(group).map(|member| member.host)),
-            None if name == "others" => return None,
-            None => hosts.extend(topology.host(name)),
+        if name == "others" {
+            return None;
+        }
+        match topology.endpoints(name).as_slice() {
+            [] => hosts.extend(topology.host(name)),
+            [only] => hosts.extend(topology.host(name).or(Some(topology.host_of(*only)))),
+            several => hosts.extend(several.iter().map(|process| topology.host_of(*process))),
         }
     }
     kernel::order::by_key(&mut hosts, |host| *host);

@@ -6,7 +6,7 @@ use kernel::{ProcessId, Span};
 use locks::{ClientConfig, Policy};
 
 use super::{Group, Topology, usual_delay};
-use actors::{Actor, BackgroundWriter};
+use actors::{Actor, BackgroundWriter, Table};
 use document::LockKey;
 use document::model::{Lock, Network};
 
@@ -49,11 +49,15 @@ impl<'a> Service<'a> {
         self.lock.ttl().0
     }
 
-    pub(super) fn server(&self, me: ProcessId) -> Actor {
+    pub(super) fn server(&self, me: ProcessId, table: Option<Table>) -> Actor {
         let config = self.lock.server(&self.members, me);
         // The generator is not used: the server is started again before its first input.
         let rng = kernel::Rng::new(kernel::Stream::new(0, 0, 0));
-        Actor::Lock(config.start(&locks::Disk::Empty, kernel::StartReason::First, rng), config)
+        Actor::Lock(
+            config.start(&locks::Disk::Empty, kernel::StartReason::First, rng),
+            config,
+            table.map(Box::new),
+        )
     }
 
     /// Configures the client of a process for a lock.

@@ -10,7 +10,7 @@ use document::model::{Scenario, Store};
 use super::Topology;
 use super::service::Service;
 use super::workers::holder_query;
-use actors::{GrantChecker, GrantCheckerConfig};
+use actors::{GrantChecker, GrantCheckerConfig, Table};
 
 fn check_gap(store: &Store) -> Span {
     store.durations().check_gap.unwrap_or_default().0
@@ -29,6 +29,13 @@ pub(super) fn in_database(scenario: &Scenario, topology: &Topology) -> Vec<(Proc
         }
     }
     found
+}
+
+/// Returns the table that each server of a database with standbys has.
+pub(super) fn table(scenario: &Scenario, topology: &Topology) -> Option<Table> {
+    let process = topology.table?;
+    let store = super::named(&scenario.store, |store| &store.name, topology.name(process));
+    Some(Table::new(machine(store), topology.lock_of(process)?.clone(), check_gap(store) == Span::ZERO))
 }
 
 /// Configures the check of grants with the lock service, for session-checked stores.

@@ -165,6 +165,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         protected_by,
         stores: topology.stores.clone(),
         database_stores: stores::in_database(scenario, topology),
+        table: topology.table.map(|table| (table, Service::new(&scenario.lock, topology).members())),
         journals: topology.journals.clone(),
         program,
         shutdown,
@@ -260,6 +261,7 @@ pub(super) fn sweeper(
     Actor::Sweeper(Sweeper::new(Rc::new(SweeperConfig {
         members: service.members(),
         stores: stores.collect(),
+        table: topology.table,
         every: sweeper.every.0,
         recheck_after: sweeper.recheck_after.0,
         grace: sweeper.grace.0,

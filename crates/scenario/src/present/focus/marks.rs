@@ -28,6 +28,8 @@ pub enum MarkSubject {
     /// An incident of a worker.
     Incident(usize, IncidentRole),
     Write(usize, WriteRole),
+    /// The next primary gets no copy of this write.
+    WriteNotCopied(usize),
     /// An event in the life of a lease.
     Lease(usize, LeaseEvent),
     /// An event in the election that begins this leader term.

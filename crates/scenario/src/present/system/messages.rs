@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use actors::types::{Msg, SimTypes};
 use document::text::possessive;
-use judge::facts::Lease;
 use judge::peers::{PeerMessage, message_behind};
 use judge::world::topology::Group;
 use kernel::{ProcessId, Record, RecordId, RecordKind, SimTime};
@@ -241,20 +240,25 @@ impl Message {
         Some(Self { prominence, ..Self::of(run, id, flight) })
     }
 
-    /// Returns the copy of a grant that waits at a Redis primary until it is lost.
-    pub(crate) fn lost_copy(lease: &Lease, from: ProcessId, to: ProcessId, lost: SimTime) -> Self {
+    /// Returns the copy of a worker's grant or write that waits at its server until it is lost.
+    pub(crate) fn lost_copy(
+        worker: ProcessId,
+        from: ProcessId,
+        to: ProcessId,
+        waits: Range<SimTime>,
+    ) -> Self {
         Self {
             record: RecordId::NONE,
             from,
             to,
-            sent: lease.granted,
-            ends: lost,
+            sent: waits.start,
+            ends: waits.end,
             is_lost: true,
             is_answer: false,
             is_refusal: false,
             topic: Topic::Replication,
             prominence: Prominence::Deciding,
-            worker: Some(lease.worker),
+            worker: Some(worker),
         }
     }
 

@@ -43,7 +43,7 @@ pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
                 member_logs.push(on_disk(nth, view, disk.raft()));
             }
             _ if is_down => {}
-            (Actor::Lock(Server::Etcd(server), _), _) => {
+            (Actor::Lock(Server::Etcd(server), ..), _) => {
                 let timer = ServerTimer::Etcd(etcd::ServerTimer::Raft(raft::Timer::Election));
                 etcd_logs.push(in_memory(
                     nth,
@@ -52,7 +52,7 @@ pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
                     timer_left(moment, &world, process, timer),
                 ));
             }
-            (Actor::Lock(Server::Member(member), _), _) => {
+            (Actor::Lock(Server::Member(member), ..), _) => {
                 let timer = ServerTimer::Member(replicated::MemberTimer::Raft(raft::Timer::Election));
                 member_logs.push(in_memory(
                     nth,
@@ -61,7 +61,7 @@ pub(super) fn servers(moment: Moment<'_>) -> Vec<ServerView> {
                     timer_left(moment, &world, process, timer),
                 ));
             }
-            (Actor::Lock(Server::Single(server), _), _) => {
+            (Actor::Lock(Server::Single(server), ..), _) => {
                 view.records = Some(records(moment, process, server.service()));
             }
             _ => {}
@@ -98,8 +98,8 @@ pub(super) fn stored_entries(Moment { run, at }: Moment<'_>) -> Vec<Vec<Slot>> {
         let ids = match (world.machine(server.process), world.disk(server.process)) {
             (_, types::Disk::Lock(Disk::Etcd(disk))) if is_down => ids(&disk.raft().log),
             (_, types::Disk::Lock(Disk::Member(disk))) if is_down => ids(&disk.raft().log),
-            (Actor::Lock(Server::Etcd(server), _), _) => ids(server.raft().log()),
-            (Actor::Lock(Server::Member(member), _), _) => ids(member.raft().log()),
+            (Actor::Lock(Server::Etcd(server), ..), _) => ids(server.raft().log()),
+            (Actor::Lock(Server::Member(member), ..), _) => ids(member.raft().log()),
             _ => Vec::new(),
         };
         ids.into_iter().filter_map(|id| Some(Slot { index: id.index, entry: *newest.get(&id)? })).collect()

@@ -43,6 +43,9 @@ fn decision(moment: Moment<'_>, write: &Write) -> (String, Tone) {
         _ => write.carried.clone(),
     };
     let (outcome, tone) = match (write.accepted, write.stale) {
+        _ if write.lost.is_some_and(|loss| loss.at <= moment.at) => {
+            ("lost", if write.is_lost_ack() { Tone::Bad } else { Tone::Plain })
+        }
         (true, true) => ("stale, accepted", Tone::Bad),
         (true, false) if write.duplicates > 0 => ("applied twice", Tone::Bad),
         (true, false) => ("accepted", Tone::Plain),

@@ -1,11 +1,13 @@
 //! State of a process at an instant, in words. Read from the replayed simulation, not from the
 //! facts.
 
+use std::cmp::Reverse;
+
 use actors::Actor;
 use document::text::token;
-use judge::world::topology::{Member, Topology};
+use judge::world::topology::{Group, Member, Topology};
 use kernel::{Health, Mono, Now, ProcessId, World};
-use locks::StateView;
+use locks::{Server, StateView};
 
 /// State of a process.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,9 +58,21 @@ impl Lines {
     }
 }
 
+/// Returns the row that the newest primary of a database has in its table.
+fn row_of_primary(world: &World<Actor>, topology: &Topology) -> Option<stores::Row> {
+    let rows = topology.group(Group::LockService).filter_map(|server| {
+        let Actor::Lock(Server::Single(machine), _, Some(table)) = world.machine(server.process) else {
+            return None;
+        };
+        let primary = machine.as_primary(world.readings(server.process).mono)?;
+        Some((Reverse(primary.epoch), table.row(primary)))
+    });
+    rows.min_by_key(|(epoch, _)| *epoch).map(|(_, row)| row)
+}
+
 fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &Topology, lines: &mut Lines) {
     match actor {
-        Actor::Lock(server, _) => {
+        Actor::Lock(server, ..) => {
             let clock = *world.clock(world.host_of(process)).segment();
             server.describe(&mut StateView {
                 names: &|process| topology.name(process),
@@ -90,7 +104,9 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
             }
         }
         Actor::Store(store, grant_checker) => {
-            let row = store.row();
+            let of_primary =
+                if topology.table == Some(process) { row_of_primary(world, topology) } else { None };
+            let row = of_primary.as_ref().unwrap_or(store.row());
             lines.add("row", format!("{:?}", row.state).to_ascii_uppercase());
             if let Some(fence) = row.fence {
                 lines.add("fence", fence.to_string());

@@ -77,10 +77,10 @@ impl Marks<'_> {
         let still_leads = SimTime::from_micros(end_of_term.min(election).as_micros().checked_sub(1)?);
         let world = run.world_at(still_leads)?;
         let (reads, end) = match world.machine(leader.process) {
-            Actor::Lock(Server::Member(member), _) => {
+            Actor::Lock(Server::Member(member), ..) => {
                 (member.raft().config().reads, member.raft().lease_until()?)
             }
-            Actor::Lock(Server::Etcd(member), _) => {
+            Actor::Lock(Server::Etcd(member), ..) => {
                 (member.raft().config().reads, member.raft().lease_until()?)
             }
             _ => return None,

@@ -1,11 +1,12 @@
-//! Marks for the way of a grant to the server that leads next.
+//! Marks for the way of a grant or a write to the server that leads next.
 
 use actors::types::{Note, SimTypes};
 use judge::facts::{Clocks, Ending, LeaderTerm, Lease};
 use judge::logs::LogWrite;
-use kernel::{ProcessId, Record, RecordKind, Span};
+use kernel::{ProcessId, Record, RecordKind, SimTime, Span};
 
 use super::{LeaseEvent, MarkSubject, Marks};
+use crate::StepSubject;
 use crate::present::system::Message;
 
 /// A lease that was open when another server became the leader.
@@ -22,7 +23,7 @@ impl<'a> Marks<'a> {
     pub(super) fn replication(&mut self) {
         let run = self.run;
         // A term that is itself the grant has no copies.
-        if run.topology.tokens_are_terms {
+        if run.topology.tokens_are_terms || self.lost_write().is_some() {
             return;
         }
         let range = run.focus.from..=run.focus.to;
@@ -32,6 +33,34 @@ impl<'a> Marks<'a> {
             Some(replicas) => self.replica(inherited, replicas.lag),
             None => self.majority(inherited),
         }
+    }
+
+    /// Adds the copy that a step's lost write has not got.
+    fn lost_write(&mut self) -> Option<()> {
+        let run = self.run;
+        let (index, write, loss) = run.focus.steps.iter().find_map(|step| {
+            let StepSubject::Write(index) = step.subject else { return None };
+            let write = &run.facts.writes[index];
+            Some((index, write, write.lost?))
+        })?;
+        let from = run.trace.get(write.record)?.process;
+        // A primary can also lose a write with its own disk, or take it after its replacement.
+        if from == loss.primary || loss.at == write.at {
+            return None;
+        }
+        let lost = self.end_of_wait(from, write.at, run.scenario.lock.replicas()?.lag).min(loss.at);
+        self.add(lost, loss.primary, MarkSubject::WriteNotCopied(index));
+        self.messages.push(Message::lost_copy(write.worker, from, loss.primary, write.at..lost));
+        Some(())
+    }
+
+    /// Returns the time at which a primary sends a change, or at which its term ends before that.
+    fn end_of_wait(&self, primary: ProcessId, changed: SimTime, lag: Span) -> SimTime {
+        let run = self.run;
+        let due = Clocks::new(&run.trace).after(run.topology.host_of(primary), changed, lag);
+        let term =
+            run.facts.leader_terms.iter().rfind(|term| term.process == primary && term.from <= changed);
+        term.and_then(|term| term.until).map_or(due, |until| until.min(due))
     }
 
     fn inherited(&self, term: &'a LeaderTerm) -> Option<Inherited<'a>> {
@@ -69,13 +98,9 @@ impl<'a> Marks<'a> {
                 )
             }
             None if is_lost => {
-                let due = Clocks::new(&run.trace).after(run.topology.host_of(from), lease.granted, lag);
-                let mut terms = run.facts.leader_terms.iter();
-                let own_term = terms.rfind(|own| own.process == from && own.from <= lease.granted);
-                let last_chance =
-                    own_term.and_then(|own| own.until).map_or(term.from, |until| until.min(term.from));
+                let lost = self.end_of_wait(from, lease.granted, lag).min(term.from);
                 (
-                    Message::lost_copy(lease, from, term.process, due.min(last_chance)),
+                    Message::lost_copy(lease.worker, from, term.process, lease.granted..lost),
                     LeaseEvent::NotCopied { from },
                 )
             }
