@@ -111,7 +111,7 @@ fn can_cut_off(FaultOn(kind, part): FaultOn) -> bool {
 impl Client<'_> {
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
     /// service, a "transaction-lock" and "writes-in-transaction" under it, "unconfirmed-reads" of a leader, a fence with a
-    /// "deleted-token", a "stream", "regions", "copies" on further servers, an "assumed-lag" of these,
+    /// "deleted-token", a "stream", "copies" on further servers, an "assumed-lag" of these,
     /// a "store", a result that an "early-expiry" could change, or "long-work" that also outlasts the last lease.
     pub fn is_on(&self, key: &str) -> bool {
         let store = &self.scenario.store;
@@ -148,7 +148,6 @@ impl Client<'_> {
             "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => FaultOn::all_of(self.scenario).into_iter().any(can_cut_off),
             "long-work" => self.outlasted_renewals().is_some(),
-            "regions" => self.lock.has_regions(),
             "stream" => store.iter().any(|store| store.properties().check == StoreCheck::Offset),
             _ => false,
         }
