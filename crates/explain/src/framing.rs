@@ -45,9 +45,10 @@ impl Explainer<'_> {
     /// Returns the servers, if the outcome depends on which of them have the subject's grant.
     pub fn deciding_servers(&self) -> Vec<ProcessId> {
         let is_forgotten = matches!(self.subject.ended(), Some((_, Ending::Forgotten)));
-        let counts_majority =
-            self.topology.shape == Shape::IndependentMajority && self.outcome != Outcome::Uneventful;
-        if !is_forgotten && !counts_majority {
+        let are_independent =
+            self.topology.shape == Shape::IndependentMajority || self.topology.has_regions();
+        let copies_decide = are_independent && self.outcome != Outcome::Uneventful;
+        if !is_forgotten && !copies_decide {
             return Vec::new();
         }
         self.topology.group(Group::LockService).map(|server| server.process).collect()

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use actors::types::{Msg, SimTypes};
 use kernel::{InputKind, Record, RecordId, RecordKind, Trace};
 use locks::replicated::{MemberMsg, PackedMsg};
-use locks::{Peer, copies, etcd, regions};
+use locks::{GrantId, Peer, copies, etcd, regions};
 use raft::{LogId, Message};
 
 /// The entries of an append.
@@ -56,8 +56,8 @@ pub enum PeerMessage<'a> {
     State(&'a copies::State),
     /// A replica finds its primary silent.
     Suspicion,
-    /// A version of an item for another region.
-    ItemCopy,
+    /// A version of an item for another region, with the grant that it has.
+    ItemCopy(Option<GrantId>),
 }
 
 impl<'a> PeerMessage<'a> {
@@ -75,7 +75,7 @@ impl<'a> PeerMessage<'a> {
                 Peer::Copies(copies::Peer::Ack { .. }) | Peer::Region(regions::Peer::Ack { .. }) => {
                     Some(Self::Confirmation)
                 }
-                Peer::Region(regions::Peer::Copy(_)) => Some(Self::ItemCopy),
+                Peer::Region(regions::Peer::Copy(copy)) => Some(Self::ItemCopy(copy.grant())),
                 Peer::Copies(copies::Peer::Promote) => None,
             },
             _ => None,

@@ -145,6 +145,8 @@ pub enum Note {
     Message { lock: Key, change: MessageChange },
     /// The next renewal is that of a client that does not hold the lock.
     RenewedForOther { client: ProcessId, holder: ProcessId },
+    /// The item of a lock in one region of a global table now has this grant, or none.
+    InRegion { lock: Key, grant: Option<GrantId> },
     /// A client wrote a plain key. Such writes advance the service's revision between grants.
     KeyWritten { client: ProcessId, revision: u64 },
     /// A server answered a read.

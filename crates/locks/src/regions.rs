@@ -13,7 +13,7 @@ use crate::claim::Claim;
 use crate::copies::Backlog;
 use crate::record::StoredRecord;
 use crate::service::ServiceOutput;
-use crate::{Key, Token, kinds};
+use crate::{GrantId, Key, Note, Token, kinds};
 
 /// Interval at which a region repeats the copies that another one has not confirmed.
 const RESEND_EVERY: Span = Span::from_secs(1);
@@ -23,6 +23,15 @@ const RESEND_EVERY: Span = Span::from_secs(1);
 pub(crate) enum Item {
     Lease { claim: Option<Claim>, epoch: Token },
     Record(Option<StoredRecord>),
+}
+
+impl Item {
+    fn grant(self) -> Option<GrantId> {
+        match self {
+            Self::Lease { claim, .. } => claim.map(|claim| GrantId(claim.nonce)),
+            Self::Record(kept) => kept.filter(|kept| kept.record.holder.is_some()).map(|kept| kept.grant),
+        }
+    }
 }
 
 /// Time and region of a write. The region decides a tie.
@@ -50,6 +59,13 @@ pub struct ItemCopy {
     lock: Key,
     stamp: Stamp,
     item: Item,
+}
+
+impl ItemCopy {
+    /// Returns the grant that this version has.
+    pub fn grant(&self) -> Option<GrantId> {
+        self.item.grant()
+    }
 }
 
 /// A version of an item that has won against the region's own.
@@ -99,6 +115,7 @@ impl Region {
         let after_last = self.stamps.get(lock).map(|last| last.at + Span::from_micros(1));
         let stamp = Stamp { at: after_last.map_or(now.wall, |after| after.max(now.wall)), region: self.me };
         self.stamps.insert(lock.clone(), stamp);
+        out.note(Note::InRegion { lock: lock.clone(), grant: item.grant() });
         self.writes += 1;
         let copy = Rc::new(ItemCopy { number: self.writes, lock: lock.clone(), stamp, item });
         self.backlog.hold_back(copy, now.mono + self.lag);
@@ -136,6 +153,7 @@ impl Region {
             return None;
         }
         self.stamps.insert(copy.lock.clone(), copy.stamp);
+        out.note(Note::InRegion { lock: copy.lock.clone(), grant: copy.grant() });
         out.must_persist = true;
         let replaces_own = own.is_some_and(|own| own.region == self.me);
         Some(Arrived { lock: copy.lock.clone(), item: copy.item, replaces_own })

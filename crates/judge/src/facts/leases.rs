@@ -51,7 +51,7 @@ pub struct Lease {
     pub kept_since: Option<SimTime>,
 }
 
-/// A grant on one of several independent servers, such as a key of Redlock.
+/// A grant on one of several independent servers, such as a key of Redlock or an item in a region.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GrantCopy {
     pub server: ProcessId,

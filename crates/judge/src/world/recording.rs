@@ -190,6 +190,7 @@ impl Writer<'_> {
                 format!("recovers{}", leases.iter().map(|lease| format!(" {}", lease.0)).collect::<String>())
             }
             LockNote::Message { .. }
+            | LockNote::InRegion { .. }
             | LockNote::KeyWritten { .. }
             | LockNote::RenewedForOther { .. }
             | LockNote::PlaceLost { .. }

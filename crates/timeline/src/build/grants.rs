@@ -211,15 +211,18 @@ fn ticks(builder: &mut LayoutBuilder<'_>, lane: usize, lease: &Lease, bar: Rect)
     }
 }
 
+/// Returns the keys of which a lease needs a majority.
 fn copies_of<'a>(
     builder: &LayoutBuilder<'a>,
     lease: &Lease,
 ) -> impl Iterator<Item = &'a GrantCopy> + use<'a> {
     let (worker, grant) = (lease.worker, lease.grant);
-    builder.scene.facts.grant_copies.iter().filter(move |copy| (copy.worker, copy.grant) == (worker, grant))
+    let keys =
+        if builder.scene.topology.has_grant_copies { &builder.scene.facts.grant_copies[..] } else { &[] };
+    keys.iter().filter(move |copy| (copy.worker, copy.grant) == (worker, grant))
 }
 
-/// Adds a key to the lane of its server.
+/// Adds a key or an item to the lane of its server.
 fn copy(builder: &mut LayoutBuilder<'_>, copy: &GrantCopy) {
     let until = copy.until.min(builder.scene.end);
     let (Some((lane, server)), Some((x0, x1))) =
@@ -234,8 +237,9 @@ fn copy(builder: &mut LayoutBuilder<'_>, copy: &GrantCopy) {
     builder.layout.leases.push(LeaseBar { lane, rect, hue, token: None, open: copy.until > until });
     if builder.named_holds.has(copy.worker, copy.grant) {
         let worker = builder.scene.topology.name(copy.worker);
-        let texts = [&*format!("{} key", possessive(worker)), worker];
-        builder.label(hue, 3).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
+        let (noun, priority) = if builder.scene.topology.has_regions() { ("item", 2) } else { ("key", 3) };
+        let texts = [&*format!("{} {noun}", possessive(worker)), worker];
+        builder.label(hue, priority).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
     }
 }
 

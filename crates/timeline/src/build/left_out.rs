@@ -62,6 +62,7 @@ fn switch_of_servers(builder: &LayoutBuilder<'_>) -> Option<(String, Rect)> {
     let lane = builder.lanes.locks.first()?;
     let text = match builder.scene.topology.group(Group::LockService).count() {
         1 => "1 server".to_owned(),
+        count if builder.scene.topology.has_regions() => format!("{count} regions"),
         count => format!("{count} servers"),
     };
     let (w, caption) = (width(builder, &text) + 12.0, lane.caption);

@@ -196,3 +196,27 @@ fn a_lag_or_a_mode_that_makes_no_sense_is_an_error_of_its_key() {
         assert!(error(&job_in_regions(KINDS[0]), &changes).contains(key), "{changes:?}");
     }
 }
+
+#[test]
+fn each_region_has_its_own_item_until_the_later_write_arrives() {
+    let text = r#"
+duration = "40s"
+lock = { kind = "dynamodb-item", nodes = ["east", "west"], ttl = "10s" }
+store = [{ name = "db", kind = "unfenced" }]
+worker = [
+  { name = "A", host = "east", start = "1s", program = [{ acquire = "job" }, { read = "db" }, { items = 1, steps = [{ work = "2s" }, { write = "db" }] }, { release = "job" }] },
+  { name = "B", extends = "A", host = "west", start = "1.3s" },
+]"#;
+    let tenths = |at: kernel::SimTime| at.as_micros() / 100_000;
+    for lock in ["dynamodb-item", "dynamodb-lock-client"] {
+        let run = run(&text.replace("dynamodb-item", lock), &[]).explained();
+        let copies = run.facts.grant_copies.iter();
+        let items: Vec<_> =
+            copies.map(|copy| (run.name(copy.server), run.name(copy.worker), tenths(copy.from))).collect();
+        assert_eq!(items, [("east", "A", 10), ("west", "B", 13), ("east", "B", 23)], "{lock}");
+        let messages = run.focus.messages.iter();
+        let drawn: Vec<_> =
+            messages.map(|copy| (run.name(copy.to), tenths(copy.sent), tenths(copy.ends))).collect();
+        assert_eq!(drawn, [("west", 10, 20), ("east", 13, 23)], "{lock}");
+    }
+}

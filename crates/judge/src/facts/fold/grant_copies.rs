@@ -1,5 +1,5 @@
 //! Grants of Redlock and handover, which consist of copies on independent servers. A grant is valid
-//! while enough servers have a copy.
+//! while enough servers have a copy. The regions of a global table have copies, too, but each grant is valid by itself.
 
 use kernel::{Map, ProcessId, Record, RecordId, SimTime};
 use locks::{Freed, GrantId, Granted, Key, LeaseId};
@@ -142,6 +142,25 @@ impl Fold<'_> {
             }
         }
         self.state.copies = all;
+    }
+
+    /// Replaces the copy of a lock in the region that a record is from.
+    pub(super) fn copy_in_region(&mut self, record: &Record<SimTypes>, lock: &Key, grant: Option<GrantId>) {
+        let (at, server, facts) = (record.at, record.process, &mut self.state.facts);
+        let key = (server, lock.clone());
+        if let Some(&old) = self.state.index.region_copies.get(&key) {
+            if grant.is_some_and(|grant| grant.0 == facts.grant_copies[old].grant) {
+                return;
+            }
+            facts.grant_copies[old].until = at;
+            self.state.index.region_copies.remove(&key);
+        }
+        let Some(GrantId(grant)) = grant else { return };
+        if let Some(lease) = facts.leases.iter().rfind(|lease| lease.grant == grant && lease.lock == *lock) {
+            self.state.index.region_copies.insert(key, facts.grant_copies.len());
+            let copy = GrantCopy { server, worker: lease.worker, grant, from: at, until: SimTime::NEVER };
+            facts.grant_copies.push(copy);
+        }
     }
 
     /// Ends the grants that have too few copies left.

@@ -25,6 +25,8 @@ pub(super) struct FactIndex {
     pub(super) believed_by: Map<ProcessId, Vec<usize>>,
     /// Waits of each worker that have not ended.
     pub(super) waits: Map<ProcessId, Vec<usize>>,
+    /// Copy of a grant that each region has for each lock.
+    pub(super) region_copies: Map<(ProcessId, Key), usize>,
     /// Term in which each server leads.
     pub(super) leader_terms: Map<ProcessId, usize>,
     /// Open campaign of each server.

@@ -83,6 +83,7 @@ impl Fold<'_> {
             N::PlaceLost { starts_again, .. } => {
                 self.incident(id, at, process, IncidentKind::PlaceLost { starts_again: *starts_again });
             }
+            N::InRegion { lock, grant } => self.copy_in_region(record, lock, *grant),
             N::KeyWritten { .. } => {}
             N::ReadServed { to, id: asked, revision } => {
                 let acked = self.state.acked_when_sent.get(*to, *asked).copied().unwrap_or(0);
@@ -296,8 +297,8 @@ impl Fold<'_> {
     ) {
         let newest = self.state.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
         // A region of a global table is, like a deposed leader, responsible only for its own grants.
-        let is_region = self.topology.shape == Shape::SingleRecord && self.topology.only_server().is_none();
-        let is_deposed = is_region || newest.is_some_and(|leader_term| leader_term.process != record.process);
+        let is_deposed = self.topology.has_regions()
+            || newest.is_some_and(|leader_term| leader_term.process != record.process);
         let known: Vec<&LeaseId> = knows.collect();
         for place in self.state.index.open.clone() {
             let (lease, server) = &mut self.state.index.lease_records[place];

@@ -119,6 +119,10 @@ impl Topology {
         let mut servers = self.group(Group::LockService);
         servers.next().filter(|_| servers.next().is_none()).map(|server| server.process)
     }
+    /// Returns true if the servers are the regions of a global table.
+    pub fn has_regions(&self) -> bool {
+        self.shape == Shape::SingleRecord && self.group(Group::LockService).count() > 1
+    }
     pub(crate) fn has_reaper(&self) -> bool {
         self.process(REAPER).is_some()
     }

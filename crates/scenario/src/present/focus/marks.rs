@@ -5,6 +5,7 @@ mod clocks;
 mod elections;
 mod holds;
 mod journals;
+mod regions;
 mod replication;
 mod stores;
 
@@ -142,6 +143,7 @@ pub(crate) fn add_marks(run: &mut Run) {
     if !marks.stale_read() {
         marks.stores();
         marks.replication();
+        marks.regions();
     }
     marks.keys();
     marks.journals();
