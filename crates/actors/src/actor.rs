@@ -47,16 +47,10 @@ impl Machine for Actor {
 
     fn on(&mut self, input: Input<'_, SimTypes>, now: Now, out: &mut impl Outbox<SimTypes>) {
         match self {
-            Self::Lock(server, _, table) => {
+            Self::Lock(server, _, Some(table)) => table.on(server, input, now, out),
+            Self::Lock(server, _, None) => {
                 if let Some(input) = for_server(input) {
                     server.on(input, now, &mut MapOutbox::new(out));
-                }
-                if let (Some(table), locks::Server::Single(server)) = (table, server) {
-                    if let Input::Message { from, msg: &Msg::Store(stores::Msg::Request { id, op }) } = input
-                    {
-                        table.on_request(server, (from, id, op), now, out);
-                    }
-                    table.follow(server, now, out);
                 }
             }
             Self::Store(store, grant_checker) => {
@@ -150,7 +144,7 @@ impl Machine for Actor {
 
 /// Converts an input for a server of the lock service. Returns `None` for inputs of other
 /// processes, which a server should never get.
-fn for_server(input: Input<'_, SimTypes>) -> Option<Input<'_, locks::ServerTypes>> {
+pub(crate) fn for_server(input: Input<'_, SimTypes>) -> Option<Input<'_, locks::ServerTypes>> {
     match input {
         Input::Boot => Some(Input::Boot),
         Input::Message { from, msg: Msg::Lock(msg) } => Some(Input::Message { from, msg }),

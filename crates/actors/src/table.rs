@@ -11,8 +11,9 @@ use locks::copies::Primary;
 use locks::service::Server;
 use stores::{Admission, Answer, Op, RetryReason, Row, Store, StoreState, StoreTypes};
 
+use crate::actor::for_server;
 use crate::grant_checker::database::{grant_to_check, on_checked};
-use crate::types::SimTypes;
+use crate::types::{Msg, SimTypes};
 
 /// The part of a server that answers the requests to its table.
 #[derive(Clone, Debug)]
@@ -27,12 +28,15 @@ pub struct Table {
     /// The row that reads return. A commit is invisible until enough standbys have it.
     visible: Row,
     unconfirmed: Option<Commit>,
-    /// Writes that wait for the locks of that commit.
-    blocked: VecDeque<Request>,
+    blocked: VecDeque<Blocked>,
 }
 
-/// A request with its sender and the sender's id for it.
-type Request = (ProcessId, u32, Op);
+/// An input that waits until a commit is confirmed.
+#[derive(Clone, Debug)]
+enum Blocked {
+    Message { from: ProcessId, msg: Msg },
+    Closed { peer: ProcessId, number: u64 },
+}
 
 /// A commit whose answer waits for the standbys.
 #[derive(Clone, Debug)]
@@ -62,11 +66,64 @@ impl Table {
         *primary.table.and_then(|table| table.downcast_ref()).unwrap_or(self.empty.row())
     }
 
+    /// Handles an input of the server.
+    pub(crate) fn on(
+        &mut self,
+        server: &mut locks::Server,
+        input: Input<'_, SimTypes>,
+        now: Now,
+        out: &mut impl Outbox<SimTypes>,
+    ) {
+        match self.blocks(input) {
+            Some(blocked) => self.blocked.push_back(blocked),
+            None => self.take(server, input, now, out),
+        }
+        while let Some(next) = self.blocked.pop_front_if(|_| self.unconfirmed.is_none()) {
+            let input = match next {
+                Blocked::Message { from, ref msg } => Input::Message { from, msg },
+                Blocked::Closed { peer, number } => Input::Closed { peer, number },
+            };
+            self.take(server, input, now, out);
+        }
+    }
+
+    /// A commit that waits for a standby keeps its locks. So other writes wait, and its session neither unlocks nor ends.
+    fn blocks(&self, input: Input<'_, SimTypes>) -> Option<Blocked> {
+        let client = self.unconfirmed.as_ref()?.client;
+        match input {
+            Input::Message {
+                msg: Msg::Store(stores::Msg::Request { op: Op::Read | Op::Scan, .. }), ..
+            } => None,
+            Input::Message { from, msg } if from == client || matches!(msg, Msg::Store(_)) => {
+                Some(Blocked::Message { from, msg: msg.clone() })
+            }
+            Input::Closed { peer, number } if peer == client => Some(Blocked::Closed { peer, number }),
+            _ => None,
+        }
+    }
+
+    fn take(
+        &mut self,
+        server: &mut locks::Server,
+        input: Input<'_, SimTypes>,
+        now: Now,
+        out: &mut impl Outbox<SimTypes>,
+    ) {
+        if let Some(input) = for_server(input) {
+            server.on(input, now, &mut MapOutbox::new(out));
+        }
+        let locks::Server::Single(server) = server else { return };
+        if let Input::Message { from, msg: &Msg::Store(stores::Msg::Request { id, op }) } = input {
+            self.on_request(server, (from, id, op), now, out);
+        }
+        self.follow(server.as_primary(now.mono), out);
+    }
+
     /// Carries out a request, or refers its sender to another server.
-    pub(crate) fn on_request(
+    fn on_request(
         &mut self,
         server: &mut Server,
-        request @ (client, id, op): Request,
+        request @ (client, id, op): (ProcessId, u32, Op),
         now: Now,
         out: &mut impl Outbox<SimTypes>,
     ) {
@@ -74,11 +131,7 @@ impl Table {
             let answer = Rc::new(Answer::Retry(RetryReason::Standby));
             return out.send(client, stores::Msg::Reply { id, version: None, answer });
         };
-        let is_read = matches!(op, Op::Read | Op::Scan);
-        if self.unconfirmed.is_some() && !is_read {
-            return self.blocked.push_back(request);
-        }
-        let before = if is_read { self.visible } else { self.row(primary) };
+        let before = if matches!(op, Op::Read | Op::Scan) { self.visible } else { self.row(primary) };
         let mut store = self.empty.start(&Some(StoreState::new(before)));
         let mut effects = Effects::<StoreTypes>::default();
         match op.precondition().map(|precondition| grant_to_check(precondition, self.is_atomic)) {
@@ -110,25 +163,20 @@ impl Table {
         }
     }
 
-    /// Follows a change of the server's role, answers a commit that enough standbys have, and continues with the blocked writes.
-    pub(crate) fn follow(&mut self, server: &mut Server, now: Now, out: &mut impl Outbox<SimTypes>) {
-        let primary = server.as_primary(now.mono);
+    /// Follows a change of the server's role, and answers a commit that enough standbys have.
+    fn follow(&mut self, primary: Option<Primary<'_>>, out: &mut impl Outbox<SimTypes>) {
         let epoch = primary.map(|primary| primary.epoch);
         if std::mem::replace(&mut self.epoch, epoch) != epoch {
-            (self.unconfirmed, self.blocked) = (None, VecDeque::new());
+            self.unconfirmed = None;
             if let Some(primary) = primary {
                 self.visible = self.row(primary);
                 out.note(stores::Note::Opened(self.visible));
             }
         }
-        loop {
-            let confirmed = server.as_primary(now.mono).map_or(0, |primary| primary.confirmed);
-            if let Some(commit) = self.unconfirmed.take_if(|commit| commit.offset <= confirmed) {
-                self.visible = commit.row;
-                out.send(commit.client, commit.reply);
-            }
-            let Some(next) = self.blocked.pop_front_if(|_| self.unconfirmed.is_none()) else { return };
-            self.on_request(server, next, now, out);
+        let confirmed = primary.map_or(0, |primary| primary.confirmed);
+        if let Some(commit) = self.unconfirmed.take_if(|commit| commit.offset <= confirmed) {
+            self.visible = commit.row;
+            out.send(commit.client, commit.reply);
         }
     }
 }

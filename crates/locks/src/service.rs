@@ -146,6 +146,8 @@ pub(crate) trait Service {
     fn on_peer_gone(&mut self, _peer: ProcessId) {}
     /// Handles the end of a client's connection.
     fn on_disconnect(&mut self, _client: ProcessId, _number: u64, _now: Now, _out: &mut ServiceOutput) {}
+    /// Closes the connections of all clients, because the server stops being the primary.
+    fn close_connections(&self, _out: &mut ServiceOutput) {}
     /// Returns whether a lock has the grant with this [digest](crate::database::digest). `None` if no store can share
     /// the service's database.
     fn check_grant(

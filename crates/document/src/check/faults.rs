@@ -166,7 +166,7 @@ impl Checker<'_> {
 
     /// Checks that a backup comes from the same kind of process. Others could not read it.
     fn backup_fits(&mut self, location: Location, source: &str, on: &Names) {
-        if self.raw.store.iter().any(|store| store.is_in_database_of(&self.raw.lock)) {
+        if self.raw.has_store_in_database() {
             return self.report(location, "a database with the lock and a store has only its own backup");
         }
         let Some(content) = self.disk_content(source) else { return };

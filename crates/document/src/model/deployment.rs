@@ -2,6 +2,7 @@
 
 use derive::Read;
 use format::LockKey;
+use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
@@ -28,6 +29,16 @@ impl Deployment {
 }
 
 impl Scenario {
+    pub(crate) fn has_store_in_database(&self) -> bool {
+        self.store.iter().any(|store| store.is_in_database_of(&self.lock))
+    }
+
+    /// Returns the replication lag if the document does not state it, and something is copied. A lock that ends with its
+    /// connection is not.
+    pub fn assumed_lag(&self) -> Option<Span> {
+        self.lock.assumed_lag().filter(|_| self.lock.connection().is_none() || self.has_store_in_database())
+    }
+
     /// Returns true if the lock is in a PostgreSQL server that could have a standby, and the document neither has one nor rules
     /// it out. The tables then add one to the failure of that server.
     pub fn leaves_standby_open(&self) -> bool {

@@ -122,10 +122,9 @@ impl Client<'_> {
                 self.lock.connection().is_some_and(|connection| connection.ends_with_transaction)
             }
             "writes-in-transaction" => {
-                self.is_on("transaction-lock")
-                    && store.iter().any(|store| store.is_in_database_of(&self.lock))
+                self.is_on("transaction-lock") && self.scenario.has_store_in_database()
             }
-            "assumed-lag" => self.lock.assumed_lag().is_some(),
+            "assumed-lag" => self.scenario.assumed_lag().is_some(),
             "copies" => self.lock.nodes().len() > 1,
             "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
             "worker.every" => self.worker.every.is_some(),

@@ -99,7 +99,7 @@ pub(super) fn assumed_copies(scenario: &Scenario) -> Option<String> {
     if let Some(standby) = added_standby(scenario) {
         return Some(format!("{standby} If you have none, write `{}`.", Deployment::NoStandby.line()));
     }
-    let lag = rounded_length(scenario.lock.assumed_lag()?);
+    let lag = rounded_length(scenario.assumed_lag()?);
     Some(format!("This assumes a replication lag of {lag}."))
 }
 

@@ -157,6 +157,7 @@ impl Copies {
             self.is_primary = false;
             (self.sent, self.backlog) = (None, Backlog::default());
             self.deferred.clear();
+            self.data.get().close_connections(out);
             self.newer_primary_seen = None;
             let why = raft::StepDown::HigherTerm { term: epoch };
             out.note(raft::Note::SteppedDown { term: self.epoch, why });

@@ -34,6 +34,8 @@ pub struct Usage {
     pub is_restored: bool,
     /// A client deletes the key of a free lock.
     pub deletes_free_key: bool,
+    /// A store is a table in the service's database.
+    pub has_store: bool,
     /// A worker gives its nodes no unique names.
     pub has_plain_names: bool,
     /// A fault may refer to another server than the first, so the scenario cannot run without the others.

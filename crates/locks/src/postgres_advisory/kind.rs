@@ -55,10 +55,18 @@ pub struct Settings {
     /// closes the connection, 1 to 100. Default: 9.
     #[serde(default = "number::<9>")]
     pub keepalives_count: u64,
+    /// Replication lag of the writes to a `session-checked` store; no advisory lock is copied. Default: "100ms", an assumption:
+    /// the real one depends on the load and the network.
+    #[serde(default)]
+    pub lag: Option<Dur>,
     /// Time after a check without an answer until the primary counts as down. A standby is promoted 0.3 to 1.3 s later.
     /// Default: "30s", the `ttl` of Patroni. PostgreSQL promotes no standby by itself.
     #[serde(default)]
     pub down_after: Option<Dur>,
+    /// Number of standbys for which each of those writes waits, as in synchronous_standby_names = 'ANY 1 (*)'. Default: 0, as
+    /// in PostgreSQL.
+    #[serde(default)]
+    pub synchronous_standbys: u32,
 }
 
 /// Scope of an advisory lock.
@@ -92,10 +100,9 @@ pub enum Pooler {
 const TCP_RETRANSMISSION: Span = Span::from_secs(924);
 
 impl Settings {
-    // A standby never gets an advisory lock, so neither its lag nor a synchronous commit matters.
     fn standbys(&self) -> Standbys {
         let count = self.nodes.len().saturating_sub(1);
-        Standbys { count, lag: None, down_after: self.down_after, synchronous: 0 }
+        Standbys { count, lag: self.lag, down_after: self.down_after, synchronous: self.synchronous_standbys }
     }
 
     fn connection(&self) -> Connection {
@@ -167,6 +174,10 @@ impl LockKind for Settings {
         if self.nodes.len() > 1 { &WITH_STANDBYS } else { &KIND }
     }
 
+    fn assumed_lag(&self) -> Option<Span> {
+        self.standbys().assumed_lag()
+    }
+
     fn check(&self, check: &mut Check<'_>) {
         self.standbys().check(check);
         check.interval("server_lifetime", self.server_lifetime);
@@ -178,7 +189,7 @@ impl LockKind for Settings {
         check.up_to("keepalives_count", self.keepalives_count, KEEPALIVES_MAX);
     }
 
-    fn risks(&self, _: Usage, all: &mut Risks) {
+    fn risks(&self, usage: Usage, all: &mut Risks) {
         let connection = self.connection();
         risk!(all, connection.is_pooled => pooler = Pooler::None;
             cause(Sign::Always, "the pooler shares server connections between workers"));
@@ -194,6 +205,8 @@ impl LockKind for Settings {
                 "A standby has no advisory locks, even if it is synchronous. Once it is promoted, it grants them again.",
             );
         }
+        risk!(all, usage.has_store && self.nodes.len() > 1 && self.synchronous_standbys == 0 => synchronous_standbys = 1;
+            remedy(RemedyKind::SynchronousCommit, "1"));
         if let Some(idle) = connection.idle_timeout {
             let clause = format!("the server closes connections that are idle for {}", rounded_length(idle));
             all.push_mut(Risk::new("idle_timeout", reset!(idle_timeout = None)))

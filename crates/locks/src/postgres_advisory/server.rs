@@ -334,6 +334,10 @@ impl Service for Postgres {
         out.reply(caller, reply);
     }
 
+    fn close_connections(&self, out: &mut ServiceOutput) {
+        out.closed_connections.extend(self.sessions.iter().map(|(connection, _)| *connection));
+    }
+
     /// The write is a statement on the grant's connection, so that connection is not idle.
     fn check_grant(&mut self, lock: &Key, digest: u32, now: Now, _out: &mut ServiceOutput) -> Option<bool> {
         self.set_time(now);

@@ -88,7 +88,7 @@ impl Run {
     pub(super) fn conditions(&self) -> impl Iterator<Item = String> {
         let evidence = self.evidence_without_damage().unwrap_or_default();
         // The evidence names a lag of zero.
-        let lag = self.scenario.lock.assumed_lag().and(self.assumption_about_lag());
+        let lag = self.scenario.assumed_lag().and(self.assumption_about_lag());
         let prefix = if evidence.is_open() { "A real system may have damage. " } else { "" };
         lag.into_iter().chain(evidence.condition().map(|condition| format!("{prefix}{condition}")))
     }
@@ -101,7 +101,7 @@ impl Run {
         if self.is_recorded() || !(has_new_leader || lock.has_regions()) {
             return None;
         }
-        if let Some(lag) = lock.assumed_lag() {
+        if let Some(lag) = self.scenario.assumed_lag() {
             return Some(format!("This assumes a replication lag of {}.", rounded_length(lag)));
         }
         (lock.has_replicas_without_lag() && !self.assessment.violates_safety(&self.verdict))

@@ -104,6 +104,24 @@ fn a_commit_is_invisible_while_it_waits_for_the_standby() {
 }
 
 #[test]
+fn a_session_keeps_its_advisory_lock_until_its_commit_is_confirmed() {
+    let crash = "kind = 'crash', on = 'A', at = { after = 'A writes', plus = '20ms' }";
+    let run = with_faults(&[ADVISORY, SYNCHRONOUS], &[crash]);
+    assert_eq!((items(&run, false), run.verdict.duplicates), (vec![1, 2, 3], 0));
+    assert!(run.facts.leases[1].granted.since(run.facts.writes[0].at) >= kernel::Span::from_millis(100));
+}
+
+#[test]
+fn a_later_grant_of_a_replaced_primary_damages_nothing() {
+    let cut = "kind = 'partition', from = ['n1', 'A'], to = ['n2', 'B'], at = '0s', for = '8s'";
+    let settings = [ADVISORY, SYNCHRONOUS, ("worker.A.start", "7.5s"), ("worker.B.start", "5s")];
+    let run = with_faults(&settings, &[cut]);
+    let granted: Vec<_> = run.facts.leases.iter().map(|lease| run.name(lease.worker)).collect();
+    assert_eq!(granted, ["B", "A"]);
+    assert_eq!((items(&run, false), run.assessment.is_unsafe), (vec![1, 2, 3], false));
+}
+
+#[test]
 fn a_worker_that_never_repeats_a_request_writes_where_it_got_the_lock() {
     let run =
         with_faults(&[("worker.A.store_timeout", "10000h")], &["kind = 'power-off', on = 'n1', at = '0s'"]);
@@ -139,7 +157,10 @@ fn the_steps_and_the_marks_have_the_lost_write_and_synchronous_commit_is_a_remed
     let lost = run.facts.writes.iter().position(|write| write.is_lost_ack()).unwrap();
     assert!(run.focus.steps.iter().any(|step| step.subject == StepSubject::Write(lost)));
     assert!(run.focus.marks.iter().any(|mark| mark.subject == MarkSubject::WriteNotCopied(lost)));
-    assert!(remedies(&document(JOB, &[("fault", &fault)])).contains(&RemedyKind::SynchronousCommit));
+    for settings in [&[][..], &[ADVISORY]] {
+        let document = document(JOB, &[settings, &[("fault", &fault)]].concat());
+        assert!(remedies(&document).contains(&RemedyKind::SynchronousCommit), "{settings:?}");
+    }
 }
 
 #[test]

@@ -23,6 +23,7 @@ pub(super) fn usage(scenario: &Scenario) -> Usage {
         deletes_free_key: worker
             .iter()
             .any(|worker| Client::of(scenario, worker).has(FixedBehavior::DeletesFreeKey)),
+        has_store: scenario.has_store_in_database(),
         has_plain_names: worker.iter().any(|worker| worker.release_checks_owner != Some(true)),
         needs_all_servers: fault.iter().any(names_other_server),
     }
