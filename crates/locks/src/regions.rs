@@ -82,6 +82,8 @@ pub struct Region {
     me: ProcessId,
     all: Rc<[ProcessId]>,
     stamps: Map<Key, Stamp>,
+    /// The grant that each item has here.
+    grants: Map<Key, GrantId>,
     writes: u64,
     lag: Span,
     backlog: Backlog<Rc<ItemCopy>>,
@@ -97,6 +99,7 @@ impl Region {
             me,
             all: Rc::clone(all),
             stamps: Map::new(),
+            grants: Map::new(),
             writes: 0,
             lag,
             backlog: Backlog::default(),
@@ -115,11 +118,22 @@ impl Region {
         let after_last = self.stamps.get(lock).map(|last| last.at + Span::from_micros(1));
         let stamp = Stamp { at: after_last.map_or(now.wall, |after| after.max(now.wall)), region: self.me };
         self.stamps.insert(lock.clone(), stamp);
-        out.note(Note::InRegion { lock: lock.clone(), grant: item.grant() });
+        self.note_grant(lock, item.grant(), out);
         self.writes += 1;
         let copy = Rc::new(ItemCopy { number: self.writes, lock: lock.clone(), stamp, item });
         self.backlog.hold_back(copy, now.mono + self.lag);
         self.send_due(now, out);
+    }
+
+    /// Notes the grant that an item has here, if that has changed.
+    pub(crate) fn note_grant(&mut self, lock: &Key, grant: Option<GrantId>, out: &mut ServiceOutput) {
+        let before = match grant {
+            Some(grant) => self.grants.insert(lock.clone(), grant),
+            None => self.grants.remove(lock),
+        };
+        if before != grant {
+            out.note(Note::InRegion { lock: lock.clone(), grant });
+        }
     }
 
     fn send_due(&mut self, now: Now, out: &mut ServiceOutput) {
@@ -153,7 +167,7 @@ impl Region {
             return None;
         }
         self.stamps.insert(copy.lock.clone(), copy.stamp);
-        out.note(Note::InRegion { lock: copy.lock.clone(), grant: copy.grant() });
+        self.note_grant(&copy.lock, copy.grant(), out);
         out.must_persist = true;
         let replaces_own = own.is_some_and(|own| own.region == self.me);
         Some(Arrived { lock: copy.lock.clone(), item: copy.item, replaces_own })

@@ -86,8 +86,8 @@ impl DynamodbItem {
         let Some(after) = self.deleted_after else { return };
         let is_over = |deadline| matches!(deadline, ClockReading::Wall(until) if now.wall >= until + after);
         for lock in self.held.expire(is_over, out) {
-            if self.region.is_some() {
-                out.note(Note::InRegion { lock: lock.clone(), grant: None });
+            if let Some(region) = &mut self.region {
+                region.note_grant(&lock, None, out);
             }
             self.epochs.insert(lock, Token(0));
         }

@@ -148,12 +148,8 @@ impl Fold<'_> {
     pub(super) fn copy_in_region(&mut self, record: &Record<SimTypes>, lock: &Key, grant: Option<GrantId>) {
         let (at, server, facts) = (record.at, record.process, &mut self.state.facts);
         let key = (server, lock.clone());
-        if let Some(&old) = self.state.index.region_copies.get(&key) {
-            if grant.is_some_and(|grant| grant.0 == facts.grant_copies[old].grant) {
-                return;
-            }
+        if let Some(old) = self.state.index.region_copies.remove(&key) {
             facts.grant_copies[old].until = at;
-            self.state.index.region_copies.remove(&key);
         }
         let Some(GrantId(grant)) = grant else { return };
         if let Some(lease) = facts.leases.iter().rfind(|lease| lease.grant == grant && lease.lock == *lock) {
