@@ -127,7 +127,11 @@ impl Machine for Actor {
             (Self::Lock(server, ..), Role::Leader) => server.leader_term(),
             (Self::Lock(server, ..), Role::Follower) => server.leader_term().is_none().then_some(0),
             (Self::Worker(worker), Role::Holder) => worker.highest_token(),
-            (Self::Lock(..), Role::Holder)
+            (Self::Worker(worker), Role::HolderOrSupervisor) => {
+                worker.highest_token().filter(|_| !worker.is_supervised())
+            }
+            (Self::Sidecar(sidecar), Role::HolderOrSupervisor) => sidecar.token_as_supervisor(),
+            (Self::Lock(..), Role::Holder | Role::HolderOrSupervisor)
             | (Self::Worker(_), Role::Leader | Role::Follower)
             | (
                 Self::Store(..)

@@ -99,6 +99,8 @@ pub struct SidecarConfig {
     /// Lock clients, one for each lock of the worker.
     pub clients: Vec<Rc<locks::ClientConfig>>,
     pub feeds_watchdog: bool,
+    /// True if it takes the pauses and crashes that are meant for its worker.
+    pub is_supervisor: bool,
 }
 
 /// Acquires and renews the locks of a worker.
@@ -133,6 +135,13 @@ impl Sidecar {
     /// Returns the lock clients, one for each lock of the worker.
     pub fn clients(&self) -> &[locks::Client] {
         &self.clients
+    }
+
+    /// Returns the highest token of a supervisor's grants, with 0 for a grant without one.
+    pub(crate) fn token_as_supervisor(&self) -> Option<u64> {
+        let holding =
+            self.clients.iter().filter(|client| self.config.is_supervisor && client.grant().is_some());
+        holding.map(|client| client.token().map_or(0, |token| token.0)).max()
     }
 
     pub(crate) fn on(&mut self, input: Input<'_, SimTypes>, now: Now, out: &mut impl Outbox<SimTypes>) {

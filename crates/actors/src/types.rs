@@ -155,6 +155,8 @@ pub enum Role {
     Follower,
     /// Worker that believes it holds a lock.
     Holder,
+    /// The same, or the supervisor of that worker if it has one.
+    HolderOrSupervisor,
 }
 
 macro_rules! impl_from {

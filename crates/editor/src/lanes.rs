@@ -61,7 +61,9 @@ impl Lane {
     }
 
     fn name(self, run: &Run, at: SimTime) -> Option<&str> {
-        self.process().or_else(|| FaultDrop::leader(run, at)).map(|process| run.name(process))
+        self.process()
+            .or_else(|| FaultDrop::leader(run, at))
+            .map(|process| run.topology.name_in_document(process))
     }
 }
 

@@ -42,9 +42,10 @@ impl Circumstance {
             return Some(Self::NoTarget);
         }
         // A worker stands for its sidecar.
-        let hit: Vec<&Member> = hit_by(block, topology)
-            .filter(|member| topology.lock_owner(member.process) == member.process)
-            .collect();
+        let mut hit: Vec<&Member> = hit_by(block, topology).collect();
+        if !matches!(hit[..], [only] if topology.supervisors.contains(&only.process)) {
+            hit.retain(|member| topology.lock_owner(member.process) == member.process);
+        }
         let [member] = hit[..] else { return None };
         let planned = topology.fault(fault);
         // A clock stays wrong after a jump, and after a drift.
@@ -127,7 +128,13 @@ impl Target<'_> {
 
     fn of_state(&self, is_skew: bool) -> Option<Circumstance> {
         let Activity { facts, topology, .. } = self.assessor.activity;
-        let (process, from) = (self.member.process, self.block.from);
+        let is_supervisor = topology.supervisors.contains(&self.member.process);
+        let (process, group) = if is_supervisor {
+            (topology.lock_owner(self.member.process), Group::Workers)
+        } else {
+            (self.member.process, self.member.group)
+        };
+        let from = self.block.from;
         let overlaps =
             |start: SimTime, end: Option<SimTime>| start <= self.until && end.is_none_or(|end| end >= from);
         let affects =
@@ -135,7 +142,7 @@ impl Target<'_> {
         let is_on_way_to_store = matches!(self.block.target, FaultTarget::Links(_))
             && affects(Group::Stores)
             && !affects(Group::LockService);
-        match self.member.group {
+        match group {
             Group::Workers if is_on_way_to_store => {
                 let sends = facts
                     .sent_writes

@@ -104,6 +104,8 @@ pub struct WorkerConfig {
     pub second_acquire: SecondAcquire,
     /// Sidecar that runs the lock clients; `None` if they run in the worker's process.
     pub sidecar: Option<ProcessId>,
+    /// True if that sidecar is a supervisor.
+    pub is_supervised: bool,
     /// Time without a renewal after which a watchdog ends the work.
     pub watchdog: Option<Span>,
     /// Stores, each with the index of the client whose lock protects the store.
@@ -336,6 +338,9 @@ impl Worker {
         let holding =
             self.clients.iter().filter(|client| client.grant().is_some() && !client.is_in_jeopardy());
         holding.map(|client| client.token().map_or(0, |token| token.0)).max()
+    }
+    pub(crate) fn is_supervised(&self) -> bool {
+        self.config.is_supervised
     }
     /// Returns the worker's lock handles.
     pub fn clients(&self) -> &[LockHandle] {

@@ -1,7 +1,7 @@
 //! Checks stores.
 
 use super::Checker;
-use crate::model::{Store, StoreCheck};
+use crate::model::{Store, StoreCheck, Worker};
 use format::base::{Location, list};
 
 impl Checker<'_> {
@@ -51,6 +51,10 @@ impl Checker<'_> {
             Some(_) if self.raw.worker.iter().any(|worker| worker.sidecar.is_some()) => {
                 ("a worker cannot write on the connection of its sidecar", "remove `sidecar`")
             }
+            Some(_) if self.raw.worker.iter().any(Worker::has_supervisor) => (
+                "a worker cannot write on the connection of a separate client",
+                "remove `work_outlives_client`",
+            ),
             _ => return,
         };
         self.report_with_hint(location.key("kind"), message, Some(hint.to_owned()));

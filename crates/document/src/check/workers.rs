@@ -241,6 +241,12 @@ impl Checker<'_> {
         if raw.sidecar.is_some() {
             self.report(location.key("sidecar"), "a sidecar cannot acknowledge a message");
         }
+        if raw.work_outlives_client == Some(true) {
+            self.report(
+                location.key("work_outlives_client"),
+                "a separate client cannot acknowledge a message",
+            );
+        }
         if raw.locks().len() > 1 {
             let hint = "give each message workers and a store of its own".to_owned();
             self.report_with_hint(location.key("program"), "a consumer works on one message", Some(hint));

@@ -49,6 +49,10 @@ pub struct Worker {
     /// locks itself.
     #[serde(default)]
     pub sidecar: Option<String>,
+    /// Runs the lock's client in a process beside the work, as Patroni runs beside PostgreSQL. A `pause` or a `crash` of the
+    /// worker hits only that client, unless the crash is silent, and the work goes on. No effect with a `sidecar`. Default: false.
+    #[serde(default)]
+    pub work_outlives_client: Option<bool>,
     /// Ends the work under a lock 5 s before the lease would expire, unless a renewal has succeeded since, as Patroni's
     /// watchdog does. It also acts while the worker or its sidecar hangs. Default: false.
     #[serde(default)]
@@ -127,6 +131,11 @@ pub struct Worker {
 }
 
 impl Worker {
+    /// Returns true if the pauses and crashes of this worker hit a process of its own that has only its lock clients.
+    pub fn has_supervisor(&self) -> bool {
+        self.work_outlives_client == Some(true) && self.sidecar.is_none()
+    }
+
     /// Returns a lock service with the lease that the worker requests.
     pub(crate) fn view_of<'a>(&self, lock: &'a Lock) -> Cow<'a, Lock> {
         let mut lock = Cow::Borrowed(lock);

@@ -92,7 +92,7 @@ pub(crate) fn fill(worker: &mut Worker, model: &Worker) {
     }
     fill!(start, client, ttl, margin, wait, send_token, store_timeout, on_store_timeout);
     fill!(on_rejected_write, on_lock_loss, on_lost_claim, release_on_terminate, release_checks_owner);
-    fill!(every, hold_at_least, watchdog, stop_delay);
+    fill!(every, hold_at_least, watchdog, stop_delay, work_outlives_client);
     if let Some(restart) = model.restart {
         worker.restart = Some(worker.restart.unwrap_or_default().or(restart));
     }

@@ -129,7 +129,6 @@ impl Client<'_> {
             "deleted-token" => self.has(FixedBehavior::DeletesFreeKey) && self.is_on("fence"),
             "worker.every" => self.worker.every.is_some(),
             "worker.stop_delay" => self.worker.stop_delay.is_some(),
-            "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
             "unconfirmed-reads" => self.lock.confirmation().is_some_and(|reads| reads != Reads::ReadIndex),

@@ -12,7 +12,7 @@ pub(crate) enum Form {
     Pause,
     /// A pause between the last check of the lease and the write.
     PauseBeforeSend,
-    /// A suspension of a host that a worker shares with a server of the lock service.
+    /// A suspension of a host that a worker shares with its supervisor, or with a server of the lock service.
     SharedHostSuspension,
     /// A silent partition between [`NewFault::on`] and [`NewFault::other_side`], which both have servers.
     Split,
@@ -64,7 +64,7 @@ impl Form {
         kinds.iter().any(|kind| self.counts_as(*kind))
     }
 
-    /// Returns true if the fault hits a worker together with a server.
+    /// Returns true if the fault hits a worker together with its supervisor or a server.
     pub(crate) const fn is_joint(self) -> bool {
         matches!(self, Self::Split | Self::SharedHostSuspension)
     }

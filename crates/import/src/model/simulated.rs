@@ -5,7 +5,7 @@ use std::ops::Range;
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime};
 use scenario::Run;
-use scenario::facts::{Ending, IncidentKind, Loss};
+use scenario::facts::{Belief, Ending, IncidentKind, Loss};
 
 use super::draft::{Draft, restarted};
 use crate::time::Millis;
@@ -56,13 +56,24 @@ impl Simulated {
             let name = run.topology.name(worker);
             parties.iter().position(|party| name == party || name == restarted(party))
         };
+        // A log is that of the lock's client, so it ends with that even if the work goes on.
+        let crash_of_client = |belief: &Belief| {
+            let client = run.topology.stopped_for(belief.worker);
+            let mut faults = facts.blocks_at(client, run.topology.host_of(client), belief.from, run.end());
+            let crash = faults
+                .find(|block| block.from >= belief.from && run.topology.fault(block.fault).kind.is_crash());
+            crash.map(|crash| (crash.from, Loss::Crashed))
+        };
+        let end = |belief: &Belief| {
+            belief.ended.into_iter().chain(crash_of_client(belief)).min_by_key(|(at, _)| *at)
+        };
         let holds = facts.beliefs.iter().map(|belief| Hold {
             worker: run.topology.name(belief.worker).to_owned(),
             party: party(belief.worker),
             from: time(belief.from),
-            until: belief.ended.map_or(NEVER, |(at, _)| time(at)),
+            until: end(belief).map_or(NEVER, |(at, _)| time(at)),
             is_lost: !matches!(
-                belief.ended,
+                end(belief),
                 None | Some((_, Loss::Released | Loss::Crashed | Loss::Abandoned))
             ),
         });
@@ -74,7 +85,8 @@ impl Simulated {
         let fault = facts.blocks.first().map(|block| {
             let is_spared = |party: &usize| {
                 let process = run.topology.process(&parties[*party]);
-                process.is_some_and(|process| !block.affects(process, run.topology.host_of(process)))
+                let is_hit = |process| block.affects(process, run.topology.host_of(process));
+                process.is_some_and(|process| !is_hit(process) && !is_hit(run.topology.stopped_for(process)))
             };
             Fault {
                 kind: run.topology.faults[usize::from(block.fault.0)].kind,

@@ -57,7 +57,10 @@ fn events(import: &Import) -> Vec<String> {
 /// Returns the time of day at which the first holder stops in the simulation, in milliseconds.
 fn simulated_stop(import: &Import) -> Option<i64> {
     let scenario = Document::parse(&import.document).unwrap().scenario().unwrap();
-    let (at, _) = scenario::simulate(&scenario).facts.beliefs[0].ended?;
+    let run = scenario::simulate(&scenario);
+    // The work of Patroni outlives the program whose log it is.
+    let crash = run.facts.blocks.iter().find(|block| run.topology.fault(block.fault).kind.is_crash());
+    let at = run.facts.beliefs[0].ended.map(|(at, _)| at).or(crash.map(|crash| crash.from))?;
     Some(millis(&scenario.local_start().unwrap().time_of_day(at)))
 }
 

@@ -2,7 +2,7 @@
 
 use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
-use crate::facts::{Facts, FaultTarget, Incident, IncidentKind, StopCause};
+use crate::facts::{Block, Facts, FaultTarget, Incident, IncidentKind, StopCause};
 use crate::world::topology::Topology;
 
 /// Start and end of a period.
@@ -76,9 +76,9 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         if !fault.kind.stops_processes() {
             continue;
         }
-        let mut add = |process| {
+        let mut add = |process, from: SimTime| {
             let absences = all.entry(process).or_default();
-            let period = (block.from, block.until.unwrap_or(end));
+            let period = (from, block.until.unwrap_or(end));
             absences.inactive.push(period);
             if fault.kind.is_crash() {
                 absences.gone.push(period);
@@ -91,10 +91,18 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
             }
         };
         match &block.target {
-            FaultTarget::Processes(processes) => processes.iter().copied().for_each(add),
+            FaultTarget::Processes(processes) => {
+                for &process in processes.iter() {
+                    add(process, block.from);
+                    if topology.supervisors.contains(&process) {
+                        let worker = topology.lock_owner(process);
+                        end_of_work(facts, worker, block).into_iter().for_each(|from| add(worker, from));
+                    }
+                }
+            }
             FaultTarget::Host(host) => {
                 let on_host = topology.members.iter().filter(|member| member.host == *host);
-                on_host.for_each(|member| add(member.process));
+                on_host.for_each(|member| add(member.process, block.from));
             }
             FaultTarget::Links(_) | FaultTarget::NotFound => {}
         }
@@ -107,6 +115,14 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         absences.gone = covered(&absences.gone, 1);
     }
     all
+}
+
+/// Returns the time from which a worker does nothing while a fault stops its supervisor: when it no longer believes in a lock.
+fn end_of_work(facts: &Facts, worker: ProcessId, block: &Block) -> Option<SimTime> {
+    let mut beliefs =
+        facts.beliefs.iter().filter(|belief| belief.worker == worker && belief.from <= block.from);
+    let ended = beliefs.try_fold(block.from, |last, belief| Some(last.max(belief.ended?.0)))?;
+    block.until.is_none_or(|until| ended < until).then_some(ended)
 }
 
 /// Returns the periods during which at least `least` of the given periods overlap, in order.

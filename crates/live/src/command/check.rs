@@ -44,6 +44,11 @@ pub(crate) fn obstacles(scenario: &Scenario) -> Vec<String> {
         if worker.sidecar.is_some() {
             found.push(format!("{path}.sidecar: sidecars are not supported"));
         }
+        if worker.has_supervisor() {
+            found.push(format!(
+                "{path}.work_outlives_client: a real worker is one process, so set this to false"
+            ));
+        }
         if worker.identity.is_some() {
             found.push(format!("{path}.identity: real workers hold their locks under their own names"));
         }

@@ -113,7 +113,7 @@ impl<'a> Faults<'a> {
             Target::Host(host) => {
                 self.topology.members.iter().find(|member| member.host == host).map(|member| member.process)
             }
-            Target::Role(Role::Holder) => roles.holder,
+            Target::Role(Role::Holder | Role::HolderOrSupervisor) => roles.holder,
             Target::Role(Role::Leader) => roles.leader,
             Target::Role(Role::Follower) => {
                 let mut servers = self.topology.group(scenario::Group::LockService);

@@ -15,13 +15,15 @@ worker = [
 ]
 "#;
 const SIDECAR: (&str, &str) = ("worker.A.sidecar", "agent");
+const TOGETHER: (&str, &str) = ("worker.A.work_outlives_client", "false");
 
 #[test]
 fn postgresql_writes_beside_the_next_primary_unless_a_watchdog_ends_it() {
-    for fault in
-        ["kind = 'crash', on = 'agent', at = '2s'", "kind = 'pause', on = 'agent', at = '2s', for = '60s'"]
-    {
-        let mut document = document(PATRONI, &[SIDECAR, ("fault", &faults(&[fault]))]);
+    let targets = [(&[SIDECAR][..], "agent"), (&[], "A"), (&[], "holder")];
+    let kinds = ["kind = 'crash'", "kind = 'pause', for = '60s'"];
+    for ((settings, on), kind) in targets.into_iter().flat_map(|target| kinds.map(|kind| (target, kind))) {
+        let fault = format!("{kind}, on = '{on}', at = '2s'");
+        let mut document = document(PATRONI, &[settings, &[("fault", &faults(&[&fault]))]].concat());
         let scenario = document.scenario().unwrap();
         let verdict = simulate(&scenario).verdict;
         assert_eq!((verdict.stale_accepted, verdict.duplicates), (1, 1), "{fault}");
@@ -34,10 +36,36 @@ fn postgresql_writes_beside_the_next_primary_unless_a_watchdog_ends_it() {
 }
 
 #[test]
+fn postgresql_ends_with_its_host_or_if_the_document_says_so() {
+    for (settings, keys) in [
+        (&[][..], "kind = 'power-off', on = 'A'"),
+        (&[], "kind = 'crash', mode = 'silent', on = 'A'"),
+        (&[], "kind = 'crash', mode = 'silent', on = 'holder'"),
+        (&[TOGETHER], "kind = 'crash', on = 'A'"),
+        (&[TOGETHER], "kind = 'crash', on = 'holder'"),
+    ] {
+        let run = run(PATRONI, &[settings, &[("fault", &faults(&[&format!("{keys}, at = '2s'")]))]].concat());
+        assert_eq!((holders(&run), run.verdict.stale_accepted), (vec![("A", 0), ("B", 30)], 0), "{keys}");
+    }
+}
+
+#[test]
+fn a_member_whose_patroni_is_dead_waits_for_nothing() {
+    for on in ["B", "A"] {
+        let fault = faults(&[&format!("kind = 'crash', on = '{on}', at = '2s'")]);
+        let judged =
+            scenario::Trial::new(&document(PATRONI, &[("fault", &fault)]).scenario().unwrap()).settle();
+        assert_eq!(judged.assessment.unsettled, None, "{on}");
+        assert!(judged.verdict.gap < kernel::Span::from_secs(1), "{on}: {}", judged.verdict.gap);
+    }
+}
+
+#[test]
 fn a_watchdog_precedes_the_write_of_a_worker_that_resumes() {
     let pause = faults(&["kind = 'pause', on = 'A', at = '35s', for = '45s'"]);
-    let stale =
-        |watchdog| run(PATRONI, &[("fault", &pause), ("worker.A.watchdog", watchdog)]).verdict.stale_accepted;
+    let stale = |watchdog| {
+        run(PATRONI, &[TOGETHER, ("fault", &pause), ("worker.A.watchdog", watchdog)]).verdict.stale_accepted
+    };
     assert_eq!(["false", "true"].map(stale), [1, 0]);
 }
 

@@ -20,7 +20,8 @@ const PAUSED_STORE: Example =
 const PAUSE_AFTER_SEND: Example =
     ("deltars-late-copy", "kind = 'pause', on = 'A', at = '3578ms', for = '15s'");
 const FEWER_WRITES: Example = ("none", "kind = 'pause', on = 'B', at = '9807ms', for = '15s'");
-const CRASHED_PRIMARY: Example = ("patroni-consul", "kind = 'crash', on = 'A', at = '29.6s', for = '17.3s'");
+const CRASHED_PRIMARY: Example =
+    ("patroni-consul", "kind = 'power-off', on = 'A', at = '29.6s', for = '17.3s'");
 const LATE_RESTART: Example = ("greptimedb-leaked-lock", "kind = 'failover', at = '94.1s', for = '41.4s'");
 const SAVING_OUTAGE: Example = ("external-api", "kind = 'failover', at = '10.3s', for = '8.9s'");
 const NO_DEAD_LETTER: Example = ("message-processed-twice", "kind = 'failover', at = '35.4s', for = '38s'");

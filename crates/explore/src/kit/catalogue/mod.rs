@@ -122,6 +122,7 @@ pub(crate) fn catalogue(
     let leader = leader(calm, first_hold.map_or(calm.end(), |hold| hold.from));
     let groups = [Group::Workers, Group::LockService, Group::Stores, Group::Others, Group::Sweepers];
     let mut members: Vec<&Member> = groups.iter().flat_map(|group| topology.group(*group)).collect();
+    members.retain(|member| topology.name_in_document(member.process) == &*member.name);
     kernel::order::by_key(&mut members, |member| Some(member.process) != holder);
     let mut all = Vec::new();
     for member in members {
@@ -137,7 +138,9 @@ pub(crate) fn catalogue(
         let has_stand_in =
             stand_ins[member.process.index()] != member.process || is_further_follower(calm, member, leader);
         for fault in faults_of(calm, member, Some(member.process) == leader, lengths) {
-            all.push(Entry { worker, has_stand_in, ..Entry::new(fault, role, Some(member.process)) });
+            let stops_process = matches!(fault.form, Form::Pause | Form::PauseBeforeSend | Form::Crash);
+            let target = if stops_process { topology.stopped_for(member.process) } else { member.process };
+            all.push(Entry { worker, has_stand_in, ..Entry::new(fault, role, Some(target)) });
         }
     }
     if let Some((hold, leader)) = first_hold.zip(leader) {
@@ -185,7 +188,12 @@ fn faults_of(calm: &Run, member: &Member, leads: bool, lengths: &Lengths) -> Vec
                 add(Form::PauseBeforeSend, longest);
             }
             FaultKind::Pause => add(Form::Pause, Some(lengths.longest.min(SERVER_PAUSE_MAX))),
-            FaultKind::Suspend if is_beside_server => add(Form::SharedHostSuspension, longest),
+            // Only this stops the work of a worker with a supervisor.
+            FaultKind::Suspend
+                if is_beside_server || calm.topology.stopped_for(member.process) != member.process =>
+            {
+                add(Form::SharedHostSuspension, longest)
+            }
             FaultKind::Partition => {
                 if is_worker && has_servers {
                     add(Form::CUT_OFF, longest);

@@ -89,10 +89,11 @@ fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
     let (id, on, span, enabled) = ("crash".to_owned(), "holder".to_owned(), None, true);
     let is_silent = loses_host(&scenario);
     let mode = if is_silent { FailureMode::Silent } else { FailureMode::Refused };
-    // A sidecar would outlive the crash of its worker alone.
-    scenario.fault = vec![match first.sidecar {
-        Some(_) => Fault::PowerOff(PowerOff { id, at, span, enabled, on }),
-        None => Fault::Crash(Crash { id, at, span, enabled, on, mode }),
+    // Of a worker with two processes, one would outlive a crash.
+    scenario.fault = vec![if first.sidecar.is_some() || first.has_supervisor() {
+        Fault::PowerOff(PowerOff { id, at, span, enabled, on })
+    } else {
+        Fault::Crash(Crash { id, at, span, enabled, on, mode })
     }];
     let wait = if is_silent { scenario.longest_silence() } else { lease };
     scenario.duration = Dur(wait.clamp(Span::from_secs(10), document::limits::HORIZON_MAX));

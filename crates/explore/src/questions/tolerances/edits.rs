@@ -219,6 +219,10 @@ impl Experiment {
             Figure::TakeoverStop => (Form::Other(FaultKind::Terminate), holder, None),
             Figure::Overlap => (Form::CUT_OFF, holder, None),
         };
+        // A takeover follows a holder that is gone, and not one whose work goes on.
+        if form == Form::Crash && victim.has_supervisor() {
+            document.set(&Path::worker(holder, WorkerKey::WORK_OUTLIVES_CLIENT), "false")?;
+        }
         let mut add_fault = |id: &str, after: Span, fault: NewFault| {
             let usual = fault.add_to(document, probe.begins() + after)?;
             document.set(&Path::fault(&usual, FaultKey::ID), id)

@@ -110,6 +110,7 @@ keys! {
         RESTART_MAX_BACKOFF "restart.max_backoff", RESTART_NEW_IDENTITY "restart.new_identity",
         SEND_TOKEN "send_token", SHUTDOWN "shutdown", SIDECAR "sidecar", START "start", STOP_DELAY "stop_delay",
         STORE_TIMEOUT "store_timeout", TTL "ttl", WAIT "wait", WAIT_POLL "wait.poll", WATCHDOG "watchdog",
+        WORK_OUTLIVES_CLIENT "work_outlives_client",
     }
     /// A key of a sweeper.
     SweeperKey of Sweeper {

@@ -50,8 +50,16 @@ impl PlannedFault {
 }
 
 /// Returns the words for a fault. A process on a server's host cannot be cut off from that server, only together with it.
-fn details(fault: &model::Fault, scenario: &Scenario, topology: &Topology) -> FaultDetails {
-    let details = FaultDetails::with_lock(fault, &scenario.lock);
+fn details(
+    fault: &model::Fault,
+    on: Option<ProcessId>,
+    scenario: &Scenario,
+    topology: &Topology,
+) -> FaultDetails {
+    let mut details = FaultDetails::with_lock(fault, &scenario.lock);
+    if let Some(on) = on.filter(|on| topology.supervisors.contains(on)) {
+        details.on = topology.name(on).to_owned();
+    }
     if let model::Fault::Partition(cut) = fault
         && cut.both_ways
         && fault.messages().is_none()
@@ -106,7 +114,7 @@ pub(crate) fn plan_fault(
         },
         after: anchor_text(fault.at()),
         span,
-        details: details(fault, scenario, topology),
+        details: details(fault, process_of(&action), scenario, topology),
     };
     let messages = fault.messages().map(model::MessageKind::name);
     (planned, Fault { at, span, kind: action, messages })
@@ -189,6 +197,23 @@ fn target(name: &str, topology: &Topology) -> Target<Role> {
     }
 }
 
+/// Returns the target of a pause or a crash.
+fn stopped(name: &str, topology: &Topology) -> Target<Role> {
+    match target(name, topology) {
+        Target::Process(process) => Target::Process(topology.stopped_for(process)),
+        Target::Role(Role::Holder) => Target::Role(Role::HolderOrSupervisor),
+        other => other,
+    }
+}
+
+fn can_be_supervised(name: &str, topology: &Topology) -> bool {
+    match target(name, topology) {
+        Target::Process(process) => topology.stopped_for(process) != process,
+        Target::Role(Role::Holder) => !topology.supervisors.is_empty(),
+        Target::Role(_) | Target::Host(_) => false,
+    }
+}
+
 /// Returns the leader, or the only server: that one restarts even before it has elected itself.
 fn failover_target(topology: &Topology) -> Target<Role> {
     topology.only_server().map_or(Target::Role(Role::Leader), Target::Process)
@@ -233,7 +258,7 @@ fn action(
     let side = |names| side(names, topology);
     match fault {
         F::Pause(f) => FaultAction::Pause {
-            target: target(&f.on),
+            target: stopped(&f.on, topology),
             point: match f.point {
                 model::PausePoint::BeforeInput => PausePoint::BeforeInput,
                 model::PausePoint::BeforeSend => PausePoint::BeforeSend,
@@ -246,7 +271,11 @@ fn action(
                 model::WallOnResume::Behind => WallOnResume::Behind,
             },
         },
-        F::Crash(f) => FaultAction::Crash { target: target(&f.on), mode: mode(f.mode) },
+        // Only a dead host leaves a connection without an answer, and the work does not outlive that.
+        F::Crash(f) if f.mode == model::FailureMode::Silent && can_be_supervised(&f.on, topology) => {
+            FaultAction::PowerOff { target: target(&f.on) }
+        }
+        F::Crash(f) => FaultAction::Crash { target: stopped(&f.on, topology), mode: mode(f.mode) },
         F::Failover(f) => FaultAction::Crash { target: failover_target(topology), mode: mode(f.mode) },
         F::Terminate(f) => {
             let command = add_command(Msg::Terminate);

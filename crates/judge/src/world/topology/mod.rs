@@ -17,6 +17,7 @@ pub use self::network::usual_delay;
 use actors::{Actor, Reaper};
 use document::anchor::Verb;
 use document::model::{Scenario, Shape, Step};
+use document::product::Preset;
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -85,6 +86,8 @@ pub struct Topology {
     pub scheduled: Vec<ProcessId>,
     /// Sidecars with the workers for which they hold locks.
     pub sidecars: Vec<(ProcessId, ProcessId)>,
+    /// The sidecars that no document names. Each takes the pauses and crashes of its worker.
+    pub supervisors: Vec<ProcessId>,
     /// Journals with their nodes. The first node has the store's name.
     pub journals: Vec<(ProcessId, Rc<[ProcessId]>)>,
     /// The store that is a table in a database with standbys. The servers carry out its requests, and get its faults.
@@ -159,6 +162,14 @@ impl Topology {
     /// Returns the sidecar of a worker.
     pub fn sidecar_of(&self, worker: ProcessId) -> Option<ProcessId> {
         self.sidecars.iter().find(|(_, of)| *of == worker).map(|(sidecar, _)| *sidecar)
+    }
+    /// Returns the process that a pause or a crash of this one hits: its supervisor, or else itself.
+    pub fn stopped_for(&self, process: ProcessId) -> ProcessId {
+        self.sidecar_of(process).filter(|sidecar| self.supervisors.contains(sidecar)).unwrap_or(process)
+    }
+    /// Returns the name with which a fault of the document reaches a process.
+    pub fn name_in_document(&self, process: ProcessId) -> &str {
+        self.name(if self.supervisors.contains(&process) { self.lock_owner(process) } else { process })
     }
     /// Returns the process whose notes announce an action: for lock actions of a worker with a
     /// sidecar, that is the sidecar.
@@ -318,10 +329,16 @@ fn add_processes(scenario: &Scenario) -> Topology {
         topology.add(REAPER, None, Group::Others);
     }
     for worker in &scenario.worker {
-        if let (Some(name), Some(process)) = (&worker.sidecar, topology.process(&worker.name)) {
+        let supervisor = worker
+            .has_supervisor()
+            .then(|| format!("{}-{}", worker.name, worker.client.map_or("client", Preset::name)));
+        if let (Some(name), Some(process)) =
+            (worker.sidecar.as_ref().or(supervisor.as_ref()), topology.process(&worker.name))
+        {
             let host = worker.host.as_deref().unwrap_or(&worker.name);
             let sidecar = topology.add(name, Some(host), Group::Others);
             topology.sidecars.push((sidecar, process));
+            topology.supervisors.extend(supervisor.map(|_| sidecar));
         }
     }
     for worker in &scenario.worker {

@@ -161,6 +161,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
             .has(FixedBehavior::FinishesTaskAfterSigterm),
         second_acquire: Client::of(scenario, worker).second_acquire(),
         sidecar,
+        is_supervised: worker.has_supervisor(),
         watchdog: Client::of(scenario, worker).watchdog_timeout(),
         protected_by,
         stores: topology.stores.clone(),
@@ -232,7 +233,12 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
     let worker = named(&scenario.worker, |worker| &worker.name, topology.name(process));
     let locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let clients = clients(scenario, topology, worker, me, &locks);
-    let config = SidecarConfig { worker: process, clients, feeds_watchdog: worker.watchdog == Some(true) };
+    let config = SidecarConfig {
+        worker: process,
+        clients,
+        feeds_watchdog: worker.watchdog == Some(true),
+        is_supervisor: worker.has_supervisor(),
+    };
     Actor::Sidecar(Sidecar::new(Rc::new(config)))
 }
 
