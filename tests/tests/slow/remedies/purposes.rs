@@ -109,8 +109,8 @@ fn a_search_for_one_kind_finds_a_drift_and_a_quick_failover() {
 
 #[test]
 fn a_retry_does_not_break_a_lock_whose_database_checks_each_write() {
-    let document =
-        untitled(JOB, &[("lock", "{ kind = 'postgres-advisory' }"), ("store.db.kind", "session-checked")]);
+    let (lock, store) = (("lock", "{ kind = 'postgres-advisory' }"), ("store.db.kind", "session-checked"));
+    let document = untitled(JOB, &[lock, store, ("deployment", "['no-standby']")]);
     let mut search = OtherFaultSearch::new(&document).unwrap();
     while !search.advance(u64::MAX) {}
     assert!(!matches!(search.safety(), explore::Safety::Exposed { .. }));
