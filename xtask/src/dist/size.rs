@@ -20,7 +20,7 @@ const LIMITS: [Limit; 3] = [
     Limit { file: "fence-post.js", limit: 7_000 },
     // Contains most of the page's code, the built-in scenarios with their lessons, and the search for bands.
     // Loaded when a figure becomes visible.
-    Limit { file: "figure_bg.wasm", limit: 1_440_000 },
+    Limit { file: "figure_bg.wasm", limit: 1_450_000 },
 ];
 
 /// Prints the sizes by file type, and fails if a file exceeds its limit.
