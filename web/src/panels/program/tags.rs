@@ -90,6 +90,7 @@ impl Tags {
 
 fn outcome(run: &Run, write: &Write) -> Tag {
     let (words, colour) = match (write.stale, write.accepted) {
+        _ if write.is_lost_ack() => ("accepted, but lost", "bad"),
         (true, true) => {
             ("stale, accepted", if write.does_damage() && run.assessment.is_unsafe { "bad" } else { "warn" })
         }
