@@ -6,7 +6,7 @@ use judge::logs::LogWrite;
 use kernel::{ProcessId, Record, RecordKind, SimTime, Span};
 
 use super::{LeaseEvent, MarkSubject, Marks};
-use crate::StepSubject;
+use crate::present::focus::StepSubject;
 use crate::present::system::Message;
 
 /// A lease that was open when another server became the leader.
