@@ -137,6 +137,38 @@ fn a_restart_that_is_shorter_than_a_short_job_issues_a_token_again() {
 }
 
 #[test]
+fn a_restart_ends_between_the_last_attempt_to_renew_and_a_write() {
+    for (work, rival) in [("1s", "1s"), ("1.05s", "330ms")] {
+        let settings = [
+            ("lock", "{ kind = 'redis', ttl = '3s', token = 'counter' }"),
+            ("network.link", "[{ from = 'A', to = 'lock', delay = '40ms' }]"),
+            ("worker.A.renew.on_loss", "report"),
+            ("worker.A.store_timeout", "168h"),
+            ("worker.B.start", rival),
+        ];
+        let program =
+            format!("{CLAIM}, {{ repeat = 2, steps = [{{ work = '{work}' }}, {{ write = 'orders' }}] }}");
+        assert_eq!(cell(&job(&program, &settings), Restart).unwrap().data, Data::Damaged, "{work}");
+    }
+}
+
+#[test]
+fn a_partition_starts_after_the_renewal_with_which_the_next_check_comes_latest() {
+    for ttl in ["5s", "4.4s"] {
+        let text = format!(
+            r#"
+            duration = "60s"
+            lock = {{ kind = "redis", ttl = "{ttl}" }}
+            worker = [
+              {{ name = "A", stop_delay = "8s", program = [{{ acquire = "m" }}, {{ repeat = 15, steps = [{{ work = "1s" }}, {{ check = "stop-time" }}] }}, {{ release = "m" }}] }},
+              {{ name = "B", extends = "A", start = "1s", wait = {{ poll = "500ms" }} }},
+            ]"#
+        );
+        assert!(cell(&untitled(&text, &[]), LockFault::Partition).unwrap().is_unsafe(), "{ttl}");
+    }
+}
+
+#[test]
 fn the_risk_from_a_pause_is_that_of_the_whole_job_and_of_an_embedded_server() {
     let program = format!(
         "{CLAIM}, {}, {{ read = 'feed' }}, {{ work = '300ms' }}, {{ write = 'feed', effects = 0 }}",

@@ -1,11 +1,13 @@
 //! The sizes of a fault at one start: it ends in the gaps between the moments of its longest run, and then between two
 //! ends that have different results.
 
+use std::cmp::Reverse;
+
 use kernel::{ProcessId, STEP_MICROS, Span};
 use scenario::Judged;
 use scenario::facts::{Facts, WriteKind};
 
-use super::moments::{Gap, Kind, Moment, gaps};
+use super::moments::{Event, Gap, Kind, Moment, gaps};
 
 /// Size with which a process is back before anything else happens.
 pub(crate) const SHORTEST: Span = Span::from_micros(STEP_MICROS);
@@ -15,7 +17,8 @@ pub(crate) const SHORTEST: Span = Span::from_micros(STEP_MICROS);
 ///
 /// Each first moment of its kind begins a phase, in which the run only repeats itself. Round 0 ends the fault in the first
 /// phase, and in each one from the first news on: in the middle of its first gap, which can be a race, and of its widest one.
-/// Later rounds take the other gaps and other places in them.
+/// Later rounds take the other gaps and other places in them. Round 0 also ends the fault right after a holder's
+/// [last attempt](after_last_attempt).
 pub(super) fn sizes_between(
     during: &[Moment],
     (start, longest): (Span, Span),
@@ -51,10 +54,34 @@ pub(super) fn sizes_between(
         within(least, most, round).unwrap_or(most)
     };
     let mut sizes: Vec<Span> = chosen.into_iter().map(size).collect();
+    sizes.extend(after_last_attempt(during).filter(|_| round == 0).map(|end| end.saturating_sub(start)));
     sizes.retain(|size| Span::ZERO < *size && *size < longest);
     kernel::order::by_key(&mut sizes, |size| *size);
     sizes.dedup();
     sizes
+}
+
+/// Returns the instant after the failed renewal that precedes a holder's write by the longest time. If an outage ends there, a
+/// rival has the most time to take over, and no renewal tells the holder before it writes.
+fn after_last_attempt(during: &[Moment]) -> Option<Span> {
+    let is_attempt_or_write = |moment: &&Moment| {
+        matches!(
+            moment.kind.what,
+            Event::RenewalFailed | Event::RenewalSent | Event::Renewed | Event::Send(_)
+        )
+    };
+    let silences =
+        during.iter().enumerate().filter(|(_, failed)| failed.kind.what == Event::RenewalFailed).filter_map(
+            |(nth, failed)| {
+                let next = during[nth + 1..]
+                    .iter()
+                    .filter(is_attempt_or_write)
+                    .find(|next| next.kind.who == failed.kind.who)?;
+                matches!(next.kind.what, Event::Send(_)).then_some(failed.at..next.at)
+            },
+        );
+    let longest = silences.min_by_key(|silence| Reverse(silence.end.saturating_sub(silence.start)))?;
+    Some((longest.start + SHORTEST).rounded_up_to(SHORTEST))
 }
 
 /// Returns a round size strictly between two others: for `nth` from 0 on, near 1/2, 1/4, 3/4, 1/8 of the way, and so on.

@@ -99,6 +99,8 @@ struct Swept {
     races: Vec<Race>,
     /// True once this round has [moved an overlap](Survey::start_with_write_in_overlap) to a write.
     has_moved_overlap: bool,
+    /// True once this round has [moved a loss](Survey::start_with_latest_check) away from the next check.
+    has_moved_loss: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -166,6 +168,7 @@ impl Sweep {
                     cover,
                     races: Vec::new(),
                     has_moved_overlap: false,
+                    has_moved_loss: false,
                 },
                 entry,
             ))
@@ -255,7 +258,7 @@ impl Sweep {
         self.courses.clear();
         for fault in &mut self.faults {
             fault.races.clear();
-            fault.has_moved_overlap = false;
+            (fault.has_moved_overlap, fault.has_moved_loss) = (false, false);
         }
     }
 
@@ -339,6 +342,7 @@ impl Sweep {
             self.record.found = Some(hit.clone());
         } else if self.sought != Sought::LongestIdle {
             self.move_overlap(case, &facts);
+            self.move_loss(case, &facts);
         }
         hit
     }
@@ -355,6 +359,20 @@ impl Sweep {
             let in_silence = self.survey.start_of_silence_before_write(holder);
             let in_silence = in_silence.filter(|at| (first..=last).contains(&steps(*at)));
             self.waiting.extend(in_silence.into_iter().chain([moved]).map(|at| Case { at, ..case }));
+        }
+    }
+
+    /// If only a check has stopped a holder after its loss, the same fault comes next at the start with the latest such check.
+    fn move_loss(&mut self, case: Case, facts: &Facts) {
+        let fault = &mut self.faults[case.fault];
+        if !fault.has_moved_loss
+            && let Some(at) = self.survey.start_with_latest_check(case.at, facts)
+        {
+            fault.has_moved_loss = true;
+            let (first, last) = fault.range;
+            self.waiting.extend(
+                (at != case.at && (first..=last).contains(&steps(at))).then_some(Case { at, ..case }),
+            );
         }
     }
 

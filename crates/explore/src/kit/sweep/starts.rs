@@ -6,7 +6,7 @@ use std::ops::Range;
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
-use scenario::facts::{Facts, Loss};
+use scenario::facts::{Facts, Incident, IncidentKind, Loss};
 
 use super::Survey;
 use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
@@ -123,6 +123,36 @@ impl Survey {
             let write = self.moments.iter().find(is_next_write)?;
             Some((hold.worker, span(steps(at + write.at.saturating_sub(middle)))))
         })
+    }
+
+    /// If a holder has worked on after its loss until a check stopped it, in the run of a fault from `at`, returns the start after
+    /// another renewal with which that work lasts longest. The loss follows the last renewal, and the checks keep their times.
+    pub(super) fn start_with_latest_check(&self, at: Span, facts: &Facts) -> Option<Span> {
+        let time = |at: SimTime| Span::from_micros(at.display_micros().unsigned_abs());
+        let (holder, lost) = facts.beliefs.iter().find_map(|hold| {
+            let lost = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
+            let is_failed_check = |check: &Incident| {
+                check.process == hold.worker
+                    && matches!(check.what, IncidentKind::Checked { passed: false, .. })
+                    && lost <= time(check.at)
+            };
+            (at <= lost && facts.incidents.iter().any(is_failed_check)).then_some((hold.worker, lost))
+        })?;
+        let times_of = |is_it: fn(Event) -> bool| -> Vec<Span> {
+            let own =
+                self.moments.iter().filter(|moment| moment.kind.who == holder && is_it(moment.kind.what));
+            own.map(|moment| moment.at).collect()
+        };
+        let renewals = times_of(|event| matches!(event, Event::Acquired | Event::Renewed));
+        let checks = times_of(|event| matches!(event, Event::Check { .. }));
+        let lease = lost.saturating_sub(*renewals.iter().rfind(|renewed| **renewed <= at)?);
+        let work_after = |renewed: Span| {
+            let check = checks.get(checks.partition_point(|check| *check < renewed + lease))?;
+            Some(check.saturating_sub(renewed + lease))
+        };
+        let with_work = renewals.iter().filter_map(|renewed| Some((work_after(*renewed)?, *renewed)));
+        let (_, renewed) = with_work.min_by_key(|(work, _)| Reverse(*work))?;
+        Some(self.inputs[holder.index()].just_after(SimTime::ZERO + renewed))
     }
 
     /// Returns the start after which a holder hears nothing for the longest time before it writes. A holder that checks its
