@@ -113,6 +113,9 @@ impl Moment<'_> {
         check(" {} had crashed", &|who| {
             self.has_fault(who, FaultKind::is_crash) || self.had(who, |what| *what == IncidentKind::Restarted)
         });
+        check(" {} asked for the lock while it held it", &|who| {
+            self.asks(who) && self.had(who, |what| matches!(what, IncidentKind::AwaitsOwnLock { .. }))
+        });
         check(" {} had given up", &|who| self.has_ended(who, |why| why != Loss::Released));
         check(" {} had suspended", &|who| {
             self.has_ended(who, |why| matches!(why, Loss::Jeopardy | Loss::Expired))

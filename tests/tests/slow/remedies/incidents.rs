@@ -14,6 +14,9 @@ use super::{changed, listed};
 fn settings(document: &Document) -> BTreeMap<String, String> {
     let Scenario { lock, store, mut worker, sweeper, .. } = document.scenario().unwrap();
     let mut all = BTreeMap::from([("lock.kind".to_owned(), lock.kind().name.to_owned())]);
+    all.extend(
+        store.iter().map(|store| (format!("store.{}.kind", store.name), store.kind().name().to_owned())),
+    );
     let mut add = |table: String, debug: String, indent: usize| {
         let mut path = String::new();
         for line in debug.lines().filter_map(|line| line.strip_prefix(&" ".repeat(indent))) {
@@ -25,7 +28,9 @@ fn settings(document: &Document) -> BTreeMap<String, String> {
         }
     };
     add(format!("lock.{}", lock.kind().name), format!("{lock:#?}"), 8);
-    store.iter().for_each(|store| add(format!("store.{}", store.name), format!("{store:#?}"), 4));
+    for store in &store {
+        add(format!("store.{}", store.name), format!("{:#?}", store.settings), 8);
+    }
     sweeper.iter().for_each(|sweeper| add(format!("sweeper.{}", sweeper.name), format!("{sweeper:#?}"), 4));
     for worker in &mut worker {
         let mut renew = worker.renew.take().unwrap_or_default();
@@ -56,7 +61,7 @@ fn agree(path: &str, before: &str, real: &str, offered: &str) -> bool {
         ("checkpoint" | "hold_at_least", _) => before == "None,",
         ("kind", _) => {
             both_among(&["etcd", "zookeeper", "consul", "hazelcast"])
-                || both_among(&["VersionedRow,", "S3Manifest,"])
+                || both_among(&["versioned-row", "s3-manifest"])
         }
         ("program" | "shutdown", _) => false,
         (_, [Some(before), Some(real), Some(offered)]) => real.cmp(&before) == offered.cmp(&before),

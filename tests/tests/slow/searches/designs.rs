@@ -83,6 +83,12 @@ impl Design {
             _ => Vec::new(),
         };
         settings.iter().for_each(|(path, value)| document.set(path, value).unwrap());
+        // With their defaults, these services issue a token again after a pause of their primary.
+        match (self, service) {
+            (Self::FenceRaisedFirst, "hazelcast") => document.set("lock.cp_subsystem", "true").unwrap(),
+            (Self::FenceRaisedFirst, "redis-replicated") => document.set("lock.lag", "0s").unwrap(),
+            _ => {}
+        }
         document
     }
 }
