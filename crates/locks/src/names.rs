@@ -2,7 +2,7 @@
 
 use kernel::{ProcessId, TraceText as _};
 
-use crate::{Key, Request, Token, etcd, replicated};
+use crate::{Key, LeaseId, Request, Token, etcd, replicated};
 
 impl Request {
     /// Returns true if the request opens a session, or asks etcd for a lease.
@@ -42,11 +42,17 @@ pub struct EntrySummary {
     pub id: u64,
     /// Key that the entry tries to take.
     pub claims: Option<Key>,
+    /// Lease to which the entry attaches that key, if the entry names it.
+    pub lease: Option<LeaseId>,
     /// Token that the entry carries itself.
     pub token: Option<Token>,
 }
 
 impl EntrySummary {
+    const fn new(name: &'static str, client: ProcessId, id: u64) -> Self {
+        Self { name, client, id, claims: None, lease: None, token: None }
+    }
+
     /// Names an entry that ends a session.
     pub(crate) const fn close(&mut self, has_expired: bool) {
         self.name = if has_expired { "expire" } else { "close" };
@@ -60,18 +66,17 @@ pub trait Logged: raft::App {
 
 impl Logged for etcd::App {
     fn summary(command: &Self::Command) -> EntrySummary {
-        let entry =
-            |name, claims| EntrySummary { name, client: command.client, id: command.id, claims, token: None };
+        let entry = |name| EntrySummary::new(name, command.client, command.id);
         let etcd::Action::Client(request) = &command.action else {
-            return entry(command.action.word(), None);
+            return entry(command.action.word());
         };
-        let claims = Request::Etcd(request.clone()).claimed_key().cloned();
+        let (claims, lease) = request.claim().unzip();
         let name = match **request {
             etcd::Request::Grant(_) => "lease",
             etcd::Request::Txn(_) if claims.is_some() => "claim",
             _ => (**request).word(),
         };
-        entry(name, claims)
+        EntrySummary { claims: claims.cloned(), lease, ..entry(name) }
     }
 }
 
@@ -80,7 +85,7 @@ impl Logged for replicated::App {
         let (request, caller) = (&command.request, command.caller);
         let claims = request.claimed_key().cloned();
         let name = if request.opens_session() { "session" } else { request.name() };
-        let mut entry = EntrySummary { name, client: caller.client, id: caller.id, claims, token: None };
+        let mut entry = EntrySummary { claims, ..EntrySummary::new(name, caller.client, caller.id) };
         request.inner().summarize(&mut entry);
         entry
     }

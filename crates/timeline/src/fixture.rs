@@ -127,6 +127,7 @@ fn lease(worker: ProcessId, token: u64, deadlines: &[(u64, u64)], ended: Option<
         lock: Rc::from("billing-job"),
         worker,
         grant: token,
+        id: Default::default(),
         token: Some(token),
         granted: ms(deadlines[0].0),
         deadlines: deadlines.iter().enumerate().map(deadline).collect(),

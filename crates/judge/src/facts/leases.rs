@@ -5,6 +5,7 @@ use std::rc::Rc;
 use document::limits::HORIZON_MAX;
 use document::model::{FaultKind, Scenario};
 use kernel::{ProcessId, RecordId, SimTime, Span};
+use locks::LeaseId;
 use locks::message_queue::MessageChange;
 
 use super::{Belief, Facts, IncidentKind, Loss};
@@ -29,6 +30,8 @@ pub struct Lease {
     pub worker: ProcessId,
     /// ID of the grant.
     pub grant: u64,
+    /// ID of the lease or session at its service. Several grants can share it.
+    pub id: LeaseId,
     /// Fencing token, if the service issues tokens.
     pub token: Option<u64>,
     /// Time of the grant. In a queue, the time at which the entry became the first.

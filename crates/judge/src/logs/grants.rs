@@ -41,10 +41,13 @@ fn carried_token(entry: &Entry) -> Option<u64> {
     Some(entry.summary.as_ref()?.token?.0)
 }
 
-/// Returns true if an entry claims the lock of a lease, or a key in its queue.
+/// Returns true if an entry claims the lock of a lease, or a key in its queue. A worker can have several keys there, each
+/// with its own lease.
 fn claims_lock(entry: &Entry, lease: &Lease) -> bool {
     let rest = claimed_key(entry).and_then(|key| key.strip_prefix(&*lease.lock));
+    let attached_to = entry.summary.as_ref().and_then(|summary| summary.lease);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        && attached_to.is_none_or(|id| id == lease.id)
 }
 
 fn last_committed_claim(logs: &ServerLogs, claims: &[usize], lease: &Lease) -> Option<usize> {

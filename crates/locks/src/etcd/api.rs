@@ -84,6 +84,17 @@ pub enum Request {
     WatchDelete { key: Key, from: u64 },
 }
 
+impl Request {
+    /// Returns the key that a transaction attaches to a lease, with that lease.
+    pub(crate) fn claim(&self) -> Option<(&Key, LeaseId)> {
+        let Self::Txn(txn) = self else { return None };
+        txn.then.iter().find_map(|op| match op {
+            KvOp::Put { key, lease: Some(lease), .. } => Some((key, *lease)),
+            _ => None,
+        })
+    }
+}
+
 impl crate::kinds::HolderRequest for Request {
     fn query(key: Key, _grant: Option<crate::Token>, _now: kernel::Now) -> Self {
         Self::Get { key, serializable: false }
@@ -95,11 +106,7 @@ impl crate::kinds::HolderRequest for Request {
         matches!(self, Self::Grant(_))
     }
     fn claimed_key(&self) -> Option<&Key> {
-        let Self::Txn(txn) = self else { return None };
-        txn.then.iter().find_map(|op| match op {
-            KvOp::Put { key, lease: Some(_), .. } => Some(key),
-            _ => None,
-        })
+        Some(self.claim()?.0)
     }
     fn purpose(&self) -> RequestPurpose {
         match self {

@@ -141,7 +141,8 @@ fn arrows_have_true_times_and_commits_follow_a_majority() {
 #[test]
 fn each_grant_of_a_log_follows_the_commit_of_its_entry() {
     let mut checked = 0;
-    for seed in seeds(sample(200, 3_000)) {
+    // With the last seed, a worker has two keys in etcd's queue.
+    for seed in seeds(sample(200, 3_000)).chain([20_827_000_158]) {
         let run = simulate(&Document::parse(&draw(seed, Kind::Any).text).unwrap().scenario().unwrap());
         // Raft's own lock has no entries, and Felix can answer alone.
         let is_granted_by_log = matches!(run.topology.shape, Shape::ReplicatedLog { .. })

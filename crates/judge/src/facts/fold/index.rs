@@ -12,9 +12,8 @@ use crate::facts::{Belief, Facts, Lease};
 pub(super) struct FactIndex {
     /// Recorded grants. A new leader announces the grants in its log again.
     pub(super) announced: BTreeSet<(LeaseId, GrantId, Key)>,
-    /// ID of each lease at its service, and the server that has it: the last one that granted or
-    /// renewed the lease, or became leader and knew it.
-    pub(super) lease_records: Vec<(LeaseId, ProcessId)>,
+    /// Server that has each lease: the last one that granted or renewed it, or became leader and knew it.
+    pub(super) lease_servers: Vec<ProcessId>,
     /// Leases that have not ended.
     pub(super) open: Vec<usize>,
     /// Newest lease of each lock.

@@ -223,7 +223,7 @@ impl Fold<'_> {
         }
         let place = self.state.facts.leases.len();
         let worker = self.topology.lock_owner(granted.holder);
-        self.state.index.lease_records.push((granted.lease, record.process));
+        self.state.index.lease_servers.push(record.process);
         self.state.index.open.push(place);
         self.state.index.newest.insert(granted.lock.clone(), place);
         self.state.index.granted_to.entry(worker).or_default().push(place);
@@ -231,6 +231,7 @@ impl Fold<'_> {
             lock: granted.lock.clone(),
             worker,
             grant: granted.grant.0,
+            id: granted.lease,
             token: self.token(worker, granted.token),
             granted: record.at,
             deadlines: deadline.into_iter().collect(),
@@ -258,10 +259,10 @@ impl Fold<'_> {
     /// Sets the deadline of all open grants under a lease.
     pub(super) fn set_deadline(&mut self, lease: LeaseId, deadline: &Deadline) {
         for &place in &self.state.index.open {
-            let (of, server) = &mut self.state.index.lease_records[place];
-            if *of == lease {
-                *server = deadline.server;
-                self.state.facts.leases[place].deadlines.push(deadline.clone());
+            let open = &mut self.state.facts.leases[place];
+            if open.id == lease {
+                self.state.index.lease_servers[place] = deadline.server;
+                open.deadlines.push(deadline.clone());
             }
         }
     }
@@ -301,8 +302,8 @@ impl Fold<'_> {
             || newest.is_some_and(|leader_term| leader_term.process != record.process);
         let known: Vec<&LeaseId> = knows.collect();
         for place in self.state.index.open.clone() {
-            let (lease, server) = &mut self.state.index.lease_records[place];
-            if known.contains(&&*lease) {
+            let server = &mut self.state.index.lease_servers[place];
+            if known.contains(&&self.state.facts.leases[place].id) {
                 if !is_deposed {
                     *server = record.process;
                     self.resume_deadline(place, id, record);

@@ -135,7 +135,7 @@ impl Fold<'_> {
 
     pub(super) fn touch(&mut self, store: ProcessId, grant: usize) {
         // The table of the newest primary takes no write under a grant that only a replaced one has.
-        let (_, server) = self.state.index.lease_records[grant];
+        let server = self.state.index.lease_servers[grant];
         if self.topology.table == Some(store) && self.newer_primary(server).is_some() {
             return;
         }
