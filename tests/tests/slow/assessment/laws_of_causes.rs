@@ -2,7 +2,7 @@
 
 use document::model::{EventKind, Scenario};
 use kernel::SimTime;
-use scenario::facts::Block;
+use scenario::facts::{Block, LockWait};
 use scenario::why::causes;
 use scenario::{Run, Simulation, Trial};
 
@@ -27,13 +27,16 @@ fn names(because: &str, run: &Run, block: &Block) -> bool {
     let past = run.topology.faults[usize::from(block.fault.0)].kind.text().past;
     let words =
         past.split(['{', '}']).step_by(2).flat_map(str::split_whitespace).filter(|word| *word != "was");
-    let start = block.from.as_micros() as f64 / 1e6;
+    let is_named =
+        |clause: &str| words.clone().all(|word| clause.contains(word)) && has_time(clause, block.from);
+    because.to_lowercase().split("; ").any(is_named)
+}
+
+fn has_time(text: &str, instant: SimTime) -> bool {
+    let seconds = instant.as_micros() as f64 / 1e6;
     // Times with minutes have tenths of a second, and the others hundredths.
-    let rounding = if start < 300.0 { 0.006 } else { 0.051 };
-    because.to_lowercase().split("; ").any(|clause| {
-        words.clone().all(|word| clause.contains(word))
-            && times_in(clause).any(|at| (at - start).abs() < rounding)
-    })
+    let rounding = if seconds < 300.0 { 0.006 } else { 0.051 };
+    times_in(text).any(|at| (at - seconds).abs() < rounding)
 }
 
 /// Returns the times in a text, in seconds.
@@ -141,6 +144,27 @@ fn lost_messages_that_change_no_event_are_no_cause() {
     assert_eq!(with, plain);
 }
 
+/// Returns true if the explanation of the `plain` run gives the start of a wait that the run `with` a further fault does
+/// not have. No event marks a request for the lock.
+fn delays_named_wait(with: &Run, plain: &Run, because: &str) -> bool {
+    let is_in_both = |wait: &&LockWait| {
+        with.facts.lock_waits.iter().any(|other| (other.worker, other.from) == (wait.worker, wait.from))
+    };
+    plain.facts.lock_waits.iter().filter(|wait| !is_in_both(wait)).any(|wait| has_time(because, wait.from))
+}
+
+/// The added fault pauses W3 before it starts, so that W1 is the first to wait.
+#[test]
+fn a_fault_that_delays_the_first_waiter_lets_the_explanation_name_the_next() {
+    let (_, document, added) = runs_of([20_827_000_253].into_iter()).next().unwrap();
+    let scenario = document.scenario().unwrap();
+    let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| short_run(run).unwrap());
+    assert!(delays_named_wait(&with, &plain, &causes(&plain)));
+    for (run, first_wait) in [(with, 3.6), (plain, 2.76)] {
+        assert_eq!(times_in(&causes(&run).replace(':', "")).collect::<Vec<_>>(), [0.511, first_wait]);
+    }
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
@@ -158,10 +182,13 @@ fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
             continue;
         };
         if history(&with) == history(&plain) && !prolongs_fault(&with, &plain) {
-            let (with, plain) = (causes(&with), causes(&plain));
-            compared += u32::from(!plain.is_empty());
-            if with != plain && faults_that_hide(&scenario, &id).is_empty() {
-                wrong.push(format!("{name}:\n  {plain}\n  {with}"));
+            let (changed, because) = (causes(&with), causes(&plain));
+            compared += u32::from(!because.is_empty());
+            if changed != because
+                && !delays_named_wait(&with, &plain, &because)
+                && faults_that_hide(&scenario, &id).is_empty()
+            {
+                wrong.push(format!("{name}:\n  {because}\n  {changed}"));
             }
         }
     }
