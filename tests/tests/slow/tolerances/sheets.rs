@@ -52,6 +52,14 @@ fn jitter_makes_an_outage_sampled() {
     assert!(!sheet.figures[0].proven);
 }
 
+/// The release takes 40 ms, and the next poll follows within 200 ms.
+#[test]
+fn a_slow_link_of_the_holder_does_not_count_for_the_requests_of_the_candidate() {
+    let link = ("network.link", "[{ from = 'A', to = 'lock', delay = '40ms' }]");
+    let sheet = sheet(&preset("redis", &[link]), &[Figure::TakeoverStop]);
+    assert!((seconds(&sheet, Figure::TakeoverStop) - 0.24).abs() < 0.005, "{:?}", sheet.json());
+}
+
 #[test]
 fn a_fence_removes_the_risk_of_a_pause() {
     let billing = Document::parse(scenario::story("billing").unwrap().text).unwrap();

@@ -171,13 +171,17 @@ impl Configuration {
 
     /// Returns the longest round trip to the lock service, with the time of its disk.
     pub(super) fn round_trip(&self) -> Span {
+        self.round_trips().max().unwrap_or_default()
+    }
+
+    /// Returns the same for the network's usual delay, and for each link.
+    pub(super) fn round_trips(&self) -> impl Iterator<Item = Span> {
         let network = &self.scenario.network;
         let delay = network.delay.map_or(Span::from_millis(1), |delay| delay.0);
-        let links = network
-            .link
-            .iter()
-            .map(|link| link.delay.map_or(delay, |delay| delay.0) + link.jitter.unwrap_or(network.jitter).0);
-        links.fold(delay + network.jitter.0, Span::max).times(2) + self.scenario.lock.disk_latency().0
+        let links = network.link.iter().map(move |link| {
+            link.delay.map_or(delay, |delay| delay.0) + link.jitter.unwrap_or(network.jitter).0
+        });
+        links.chain([delay + network.jitter.0]).map(|way| way.times(2) + self.scenario.lock.disk_latency().0)
     }
 
     /// Estimates the time after the last renewal at which the lock is free. Runs are sized by it. A lock

@@ -293,9 +293,12 @@ impl WorstCase {
             }
             (.., Some(longest)) => {
                 let bound = bounds::longest(experiment).filter(|bound| {
-                    // A part that no argument covers can end the wait much sooner.
-                    let near = longest.time.scaled(5, 4) + experiment.configuration.round_trip().times(5);
-                    longest.time <= *bound && (experiment.is_argued || *bound <= near)
+                    // A part that no argument covers can end the wait much sooner, and so can a link that is
+                    // faster than the slowest one, with which the bound counts each message.
+                    let fastest = experiment.configuration.round_trips().min().unwrap_or_default();
+                    let is_tight = experiment.is_argued && fastest == experiment.configuration.round_trip();
+                    longest.time <= *bound
+                        && (is_tight || *bound <= longest.time.scaled(5, 4) + fastest.times(5))
                 });
                 let time = bound.unwrap_or(longest.time);
                 (Limit::At(Extent::Time(time.rounded_up_to(span(unit(millis(time)))))), bound.is_some())
