@@ -168,6 +168,27 @@ fn a_partition_starts_after_the_renewal_with_which_the_next_check_comes_latest()
     }
 }
 
+/// The rival's poll comes late after the expiry, so the holder's checks must come later still.
+#[test]
+fn a_pause_lasts_so_long_that_a_check_just_passes() {
+    for (lock, start) in [("kind = 'redis', ttl = '5s'", 900), ("kind = 'postgres-row', ttl = '7s'", 780)] {
+        let text = format!(
+            r#"
+            duration = "30s"
+            lock = {{ {lock} }}
+            worker = [
+              {{ name = "A", stop_delay = "8s", renew.max_duration = "1s", program = [{{ acquire = "m" }}, {{ repeat = 15, steps = [{{ work = "1s" }}, {{ check = "stop-time" }}] }}, {{ release = "m" }}] }},
+              {{ name = "B", extends = "A", start = "{start}ms", wait = {{ poll = "1s" }} }},
+            ]"#
+        );
+        let document = untitled(&text, &[]);
+        assert!(cell(&document, LockFault::Pause).unwrap().is_unsafe(), "{lock}");
+        let sheet =
+            ToleranceSearch::of_figures(&document, &[Figure::RiskPause], Effort::Full).unwrap().finish();
+        assert_eq!(sheet.time(Figure::RiskPause), Some(Span::from_millis(start + 1)), "{lock}");
+    }
+}
+
 #[test]
 fn the_risk_from_a_pause_is_that_of_the_whole_job_and_of_an_embedded_server() {
     let program = format!(

@@ -7,7 +7,8 @@ use kernel::{ProcessId, STEP_MICROS, Span};
 use scenario::Judged;
 use scenario::facts::{Facts, WriteKind};
 
-use super::moments::{Event, Gap, Kind, Moment, gaps};
+use super::moments::{Event, Gap, Kind, Moment, StopByCheck, gaps};
+use crate::kit::timed_fault::{span, steps};
 
 /// Size with which a process is back before anything else happens.
 pub(crate) const SHORTEST: Span = Span::from_micros(STEP_MICROS);
@@ -84,6 +85,22 @@ fn after_last_attempt(during: &[Moment]) -> Option<Span> {
     Some((longest.start + SHORTEST).rounded_up_to(SHORTEST))
 }
 
+/// If a fault has delayed a holder's checks, and one of them has stopped it after its loss, returns the size with which the check
+/// before that just passes. The holder then works on for longest. `usual` has the moments of the run without the fault.
+pub(super) fn size_with_latest_check(
+    (start, size): (Span, Span),
+    facts: &Facts,
+    usual: &[Moment],
+) -> Option<Span> {
+    let StopByCheck { holder, passed, lost, failed } = StopByCheck::after(start + size, facts)?;
+    let is_same_check = |moment: &Moment| {
+        (moment.kind.who, moment.at) == (holder, failed) && matches!(moment.kind.what, Event::Check { .. })
+    };
+    let slack = lost.saturating_sub(passed.max(start + size) + SHORTEST);
+    let added = span(steps(slack));
+    (added > Span::ZERO && !usual.iter().any(is_same_check)).then_some(size + added)
+}
+
 /// Returns a round size strictly between two others: for `nth` from 0 on, near 1/2, 1/4, 3/4, 1/8 of the way, and so on.
 fn within(least: Span, most: Span, nth: usize) -> Option<Span> {
     const WHOLE: u64 = 1 << u16::BITS;
@@ -144,6 +161,8 @@ pub(super) struct Ends {
     tried: Vec<(Span, Side)>,
     /// Distance between two sizes below which no event fits between their ends.
     resolution: Span,
+    /// True once a run has led to [a size](size_with_latest_check).
+    has_moved_check: bool,
 }
 
 impl Ends {
@@ -151,7 +170,15 @@ impl Ends {
     pub(super) fn new(mut sizes: Vec<Span>, longest: Span, side: Side, resolution: Span) -> Self {
         sizes.dedup();
         sizes.reverse();
-        Self { untried: sizes, tried: vec![(longest, side)], resolution }
+        Self { untried: sizes, tried: vec![(longest, side)], resolution, has_moved_check: false }
+    }
+
+    /// Lets the first such size come next, unless a fault of that size is no news.
+    pub(super) fn move_check(&mut self, size: Span) {
+        if !self.has_moved_check && self.tried.last().is_some_and(|(longest, _)| size < *longest) {
+            self.has_moved_check = true;
+            self.untried.push(size);
+        }
     }
 
     pub(super) fn note(&mut self, size: Span, side: Side) {

@@ -26,7 +26,7 @@ use scenario::facts::Facts;
 use scenario::{Judged, Trial};
 
 pub(crate) use self::ends::SHORTEST;
-use self::ends::{Ends, Race, Side, sizes_between};
+use self::ends::{Ends, Race, Side, size_with_latest_check, sizes_between};
 use self::moments::{Event, Kind, Moment, kinds, moments};
 pub(crate) use self::record::{Hit, Record};
 use self::starts::Start;
@@ -329,7 +329,12 @@ impl Sweep {
         self.record.add(case.fault, &hit, &trial.steps_reached(), &self.survey);
         let side = Side::of(&judged, &facts, fails);
         match (case.size, &mut self.ends) {
-            (Some(size), Some((_, ends))) => ends.note(size, side),
+            (Some(size), Some((_, ends))) => {
+                ends.note(size, side);
+                if let Some(size) = size_with_latest_check((case.at, size), &facts, &self.survey.moments) {
+                    ends.move_check(size);
+                }
+            }
             _ if self.sizes != Sizes::Longest && hit.fault.has_ends() => {
                 let moments = self.survey.alike(moments(&facts, trial.topology(), judged.end));
                 self.ends = Some((case, self.ends_of(case, &hit, &moments, side)));

@@ -98,9 +98,8 @@ pub(super) fn moments(facts: &Facts, topology: &Topology, end: SimTime) -> Vec<M
     let mut all = Vec::new();
     let mut add = |at: SimTime, who: ProcessId, what: Event| {
         // The times can depend on a varied start, and the moments do not.
-        let at = at.display_micros();
-        if at <= end.display_micros() {
-            all.push(Moment { at: Span::from_micros(at.unsigned_abs()), kind: Kind { who, what } });
+        if at.display_micros() <= end.display_micros() {
+            all.push(Moment { at: time(at), kind: Kind { who, what } });
         }
     };
     of_leases(facts, &mut add);
@@ -200,6 +199,40 @@ fn of_work(facts: &Facts, topology: &Topology, add: &mut Add<'_>) {
             _ => continue,
         };
         add(incident.at, incident.process, what);
+    }
+}
+
+/// Returns the time since the start, without its dependence on a varied one.
+pub(super) fn time(at: SimTime) -> Span {
+    Span::from_micros(at.display_micros().unsigned_abs())
+}
+
+/// A holder that has worked on after its loss until a check stopped it.
+#[derive(Clone, Copy)]
+pub(super) struct StopByCheck {
+    pub(super) holder: ProcessId,
+    /// Time of its last check before the loss, or zero.
+    pub(super) passed: Span,
+    pub(super) lost: Span,
+    pub(super) failed: Span,
+}
+
+impl StopByCheck {
+    /// Returns the first one whose loss does not precede `at`.
+    pub(super) fn after(at: Span, facts: &Facts) -> Option<Self> {
+        facts.beliefs.iter().find_map(|hold| {
+            let lost = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
+            let checks = |result: bool| {
+                let own = facts.incidents.iter().filter(move |check| {
+                    check.process == hold.worker
+                        && matches!(check.what, IncidentKind::Checked { passed, .. } if passed == result)
+                });
+                own.map(|check| time(check.at))
+            };
+            let failed = checks(false).find(|failed| at <= lost && lost <= *failed)?;
+            let passed = checks(true).rfind(|passed| *passed < lost).unwrap_or_default();
+            Some(Self { holder: hold.worker, passed, lost, failed })
+        })
     }
 }
 

@@ -6,10 +6,10 @@ use std::ops::Range;
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
-use scenario::facts::{Facts, Incident, IncidentKind, Loss};
+use scenario::facts::{Facts, Loss};
 
 use super::Survey;
-use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
+use super::moments::{Event, Gap, Kind, Moment, StopByCheck, gaps, moments, time};
 use crate::kit::catalogue::{Entry, Inputs, Role};
 use crate::kit::cover::Steps;
 use crate::kit::new_fault::Form;
@@ -104,7 +104,6 @@ impl Survey {
     /// and the later start with which its next write is due in the middle of that overlap. No moment marks it, because the
     /// holder learns of the loss by a heartbeat.
     pub(super) fn start_with_write_in_overlap(&self, at: Span, facts: &Facts) -> Option<(ProcessId, Span)> {
-        let time = |at: SimTime| Span::from_micros(at.display_micros().unsigned_abs());
         facts.beliefs.iter().find_map(|hold| {
             let noticed = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
             let mut others =
@@ -128,16 +127,7 @@ impl Survey {
     /// If a holder has worked on after its loss until a check stopped it, in the run of a fault from `at`, returns the start after
     /// another renewal with which that work lasts longest. The loss follows the last renewal, and the checks keep their times.
     pub(super) fn start_with_latest_check(&self, at: Span, facts: &Facts) -> Option<Span> {
-        let time = |at: SimTime| Span::from_micros(at.display_micros().unsigned_abs());
-        let (holder, lost) = facts.beliefs.iter().find_map(|hold| {
-            let lost = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
-            let is_failed_check = |check: &Incident| {
-                check.process == hold.worker
-                    && matches!(check.what, IncidentKind::Checked { passed: false, .. })
-                    && lost <= time(check.at)
-            };
-            (at <= lost && facts.incidents.iter().any(is_failed_check)).then_some((hold.worker, lost))
-        })?;
+        let StopByCheck { holder, lost, .. } = StopByCheck::after(at, facts)?;
         let times_of = |is_it: fn(Event) -> bool| -> Vec<Span> {
             let own =
                 self.moments.iter().filter(|moment| moment.kind.who == holder && is_it(moment.kind.what));
