@@ -99,7 +99,7 @@ impl Machine for Actor {
             })),
             Self::Worker(worker) => Self::Worker(worker.start(rng)),
             Self::Sweeper(sweeper) => Self::Sweeper(sweeper.start(rng)),
-            Self::Reaper(reaper) => Self::Reaper(*reaper),
+            Self::Reaper(reaper) => Self::Reaper(reaper.clone()),
             Self::Sidecar(sidecar) => Self::Sidecar(sidecar.start(start, rng)),
             Self::BackgroundWriter(background_writer) => Self::BackgroundWriter(background_writer.start(rng)),
         }

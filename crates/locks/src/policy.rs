@@ -215,6 +215,11 @@ pub struct Policy {
     pub namesakes: Namesakes,
     /// True if a renewal succeeds only if the client has seen the answer to the last successful one.
     pub renews_by_revision: bool,
+    /// True if a renewal without a check of the owner writes the key, whether it is free or another worker's.
+    pub renewal_overwrites: bool,
+    /// True if the client also renews while it holds no lock, so that a new lease has begun `renew_every` before its
+    /// first renewal.
+    pub counts_from_last_renewal: bool,
     /// Number of rejections after which a renewal has failed, if it began within the lease by the wall clock. The
     /// client then begins another one while that lease lasts. Zero: the first rejection ends the hold.
     pub rejections_max: u32,
@@ -267,6 +272,8 @@ impl Policy {
         notices_close: false,
         namesakes: Namesakes::NONE,
         renews_by_revision: false,
+        renewal_overwrites: false,
+        counts_from_last_renewal: false,
         rejections_max: 0,
         retry_percent: 100,
         compares_before_delete: false,

@@ -124,8 +124,8 @@ pub struct WorkerConfig {
     pub shutdown: Rc<[Op]>,
     /// Sweepers that expect heartbeats, each with the interval.
     pub heartbeats: Vec<(ProcessId, Span)>,
-    /// Redis server in which a reaper looks for the worker's running jobs.
-    pub reports_jobs_to: Option<ProcessId>,
+    /// Redis servers in whose primary a reaper looks for the worker's running jobs.
+    pub reports_jobs_to: Vec<ProcessId>,
 }
 
 /// Event that a worker records in the trace.
@@ -443,12 +443,13 @@ impl Worker {
 
     /// Sends a heartbeat for each lock that the program relies on. A program that has ended runs no job.
     fn report_jobs(&self, now: Now, out: &mut impl Outbox<SimTypes>) {
-        let Some(server) = self.config.reports_jobs_to else { return };
-        if self.is_over() {
+        if self.config.reports_jobs_to.is_empty() || self.is_over() {
             return;
         }
         for client in self.clients.iter().filter(|client| client.grant().is_some()) {
-            out.send(server, locks::Msg::Reaper(reaper::Command::Heartbeat(client.lock().clone())));
+            for server in &self.config.reports_jobs_to {
+                out.send(*server, locks::Msg::Reaper(reaper::Command::Heartbeat(client.lock().clone())));
+            }
         }
         out.arm(Timer::Worker(WorkerTimer::ReportJobs), now.mono + reaper::HEARTBEAT_EVERY);
     }

@@ -174,12 +174,12 @@ impl Checker<'_> {
             let hint = format!("use it with {}", list(library.services(), "or"));
             self.report_with_hint(location.key("client"), message, Some(hint));
         }
-        if let Some(preset) = worker.client.filter(|preset| {
-            preset.server().is_some() && lock.nodes().len() > 1 && (lock.has_regions() || lock.is_database())
-        }) {
-            self.report(
+        if let Some(preset) = worker.client.filter(|preset| preset.server().is_some() && lock.has_regions()) {
+            let hint = "for standbys, use it with `postgres-row`".to_owned();
+            self.report_with_hint(
                 location.key("client"),
-                format!("`{}` has one server, and no regions or standbys", preset.name()),
+                format!("`{}` has no regions", preset.name()),
+                Some(hint),
             );
         }
         if let Some(ttl) = worker.ttl {

@@ -7,6 +7,7 @@ use kernel::Span;
 use schemars::JsonSchema;
 
 use super::Scenario;
+use crate::product::Preset;
 
 /// A fact about your deployment. It changes no run, and an answer that rests on it says so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Read)]
@@ -48,6 +49,6 @@ impl Scenario {
             && !self.deployment.contains(&Deployment::NoStandby)
             && !lock.is_on(LockKey::SYNC_EVERY)
             && self.store.iter().filter(|store| store.is_in_database_of(lock)).count() <= 1
-            && self.worker.iter().filter_map(|worker| worker.client).all(|preset| preset.server().is_none())
+            && self.worker.iter().filter_map(|worker| worker.client).all(Preset::can_have_standby)
     }
 }

@@ -119,6 +119,10 @@ pub enum FixedBehavior {
     OwnsByHostName,
     /// Names the last revision that it knows in each renewal, so that all fail after one whose answer was lost.
     RenewsByRevision,
+    /// Renews without a check of the owner by writing the key, whether it is free or another worker's.
+    RenewsWithPut,
+    /// Renews on a schedule of its own, so that a grant has only the rest of the last lease.
+    RenewsBetweenGrants,
     /// Sends a rejected renewal eleven times, at the interval of its claims, before it reports the loss.
     RepeatsRejectedRenewal,
     /// Reads whether it holds the lock, and deletes it with a second request that has no condition.
@@ -234,6 +238,8 @@ impl Client<'_> {
             FixedBehavior::ComparesBeforeDelete => self.worker.release_checks_owner != Some(false),
             FixedBehavior::RepeatsRejectedRenewal => self.renews && self.on_loss == LossAction::Report,
             FixedBehavior::RenewsByRevision => self.renews && self.renew.checks_owner != Some(false),
+            FixedBehavior::RenewsWithPut => self.renews && self.renew.checks_owner == Some(false),
+            FixedBehavior::RenewsBetweenGrants => self.renews && self.renew.first.is_some(),
             FixedBehavior::OwnsByHostName => {
                 self.lock.is_database() && self.worker.identity.is_none() && self.on_same_host().count() > 1
             }

@@ -143,7 +143,6 @@ impl Client<'_> {
                     || (store.iter().any(Store::checks_nothing) && has_paused_server())
             }
             "store" => !store.is_empty(),
-            "token-of-two-steps" => self.lock.checks_then_claims() && self.is_on("fence"),
             "outage" => FaultOn::all_of(self.scenario).into_iter().any(can_cut_off),
             "long-work" => self.outlasted_renewals().is_some(),
             "stream" => store.iter().any(|store| store.properties().check == StoreCheck::Offset),

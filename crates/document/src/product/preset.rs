@@ -5,7 +5,7 @@
 use kernel::Span;
 
 use super::{PASS_TOKEN, PRESETS, Product, Role, SAMPLES, SIGNS, Setting};
-use crate::model::Scenario;
+use crate::model::{Deployment, Scenario};
 
 include!(concat!(env!("OUT_DIR"), "/preset.rs"));
 
@@ -57,6 +57,13 @@ impl Preset {
     /// Returns the longest lease that the product's service can grant, if it has a limit of its own.
     pub const fn ttl_max(self) -> Option<Span> {
         if self.lease().limited_by.is_empty() { self.lease().most } else { None }
+    }
+
+    /// Returns true if the preset's server is an SQL database, which usually has an asynchronous standby.
+    pub(crate) fn can_have_standby(self) -> bool {
+        let mut omissions = self.product().not_modelled.iter();
+        self.server().is_none()
+            || omissions.any(|omission| omission.settled_by == Some(Deployment::NoStandby))
     }
 
     pub(super) const fn index(self) -> usize {

@@ -74,7 +74,7 @@ pub(crate) fn waits_forever(activity: &Activity<'_>, worker: ProcessId) -> bool 
         let client = topology.sidecar_of(lease.worker).unwrap_or(lease.worker);
         let is_believed = lease.beliefs.last().is_some_and(|last| facts.beliefs[*last].ended.is_none());
         let is_renewed = is_believed && lease.deadlines.iter().any(|one| one.by == DeadlineBy::Renewal);
-        (is_renewed || (lease.never_expires() && !topology.has_reaper()))
+        (is_renewed || (lease.never_expires() && topology.reaper().is_none()))
             && activity.is_final(lease.worker)
             && absences.get(&client).is_none_or(|client| client.halted.is_none())
     };

@@ -93,6 +93,9 @@ fn lock(lock: &Lock, found: &mut Vec<String>) {
             if row.sync_every != document::Dur::default() {
                 found.push("lock.sync_every: PostgreSQL syncs each commit; use --set lock.sync_every=0s".to_owned());
             }
+            if row.in_memory {
+                found.push("lock.in_memory: PostgreSQL keeps its rows on disk; use --set lock.in_memory=false".to_owned());
+            }
             if row.timestamps == Timestamps::Client {
                 found.push("lock.timestamps: only the server's clock is supported; use --set lock.timestamps=server".to_owned());
             }

@@ -45,11 +45,6 @@ fn request(request: Request) -> crate::Request {
 }
 
 impl Protocol {
-    /// Returns true if the client checks that the lock is free, and takes it with a second request.
-    pub(crate) fn checks_then_claims(self) -> bool {
-        self.claim == ClaimRule::CheckThenSet
-    }
-
     /// Creates a client that does not do everything in one request.
     pub fn in_steps(claim: ClaimRule, release: ReleaseRule) -> Self {
         Self { claim, release, ..Self::default() }
@@ -66,15 +61,18 @@ impl Protocol {
         Self { nonce: Some(nonce), ..Self::in_steps(self.claim, self.release).prefetching(self.prefetches) }
     }
 
-    fn claim(&self, nonce: u64, cx: Context<'_>) -> Step {
-        let ttl = if self.claim == ClaimRule::SetThenExpire && cx.policy.ttl > Span::ZERO {
-            UNLIMITED
-        } else {
-            cx.policy.ttl
+    fn claim(&self, nonce: u64, token: Option<Token>, cx: Context<'_>) -> Step {
+        let ttl = match (cx.policy.ttl, cx.policy.renew_first) {
+            (ttl, _) if ttl == Span::ZERO => ttl,
+            _ if self.claim == ClaimRule::SetThenExpire => UNLIMITED,
+            (ttl, Some(first)) if cx.policy.counts_from_last_renewal => {
+                ttl.saturating_sub(cx.policy.renew_every.saturating_sub(first)).max(first.min(ttl))
+            }
+            (ttl, _) => ttl,
         };
         let unconditional = self.claim == ClaimRule::CheckThenSet;
         let (lock, owner, at) = (cx.lock.clone(), cx.policy.identity, cx.now.wall);
-        let claim = Request::Claim { lock, nonce, owner, unconditional, ttl, at };
+        let claim = Request::Claim { lock, nonce, owner, unconditional, token, ttl, at };
         Step::Send(AcquirePhase::Claim, request(claim))
     }
 }
@@ -88,7 +86,7 @@ impl crate::client::ClientProtocol for Protocol {
                 let query = Request::Query { lock: cx.lock.clone(), at: cx.now.wall };
                 Step::Send(AcquirePhase::Query, request(query))
             }
-            ClaimRule::Atomic | ClaimRule::SetThenExpire => self.claim(nonce, cx),
+            ClaimRule::Atomic | ClaimRule::SetThenExpire => self.claim(nonce, None, cx),
         }
     }
 
@@ -106,13 +104,20 @@ impl crate::client::ClientProtocol for Protocol {
                 self.is_granted = true;
                 Step::Hold { grant, token, lease }
             }
+            (Purpose::Try(_), Reply::GrantedUntil(grant, _)) => {
+                self.is_granted = true;
+                Step::Hold { grant, token: None, lease }
+            }
             (Purpose::Try(_), Reply::Gone(removal)) => Step::Gone(removal),
             (Purpose::Try(_), Reply::Renewed(true)) => match self.unlimited.take() {
                 Some((grant, token)) => Step::Hold { grant, token, lease },
                 None => Step::Nothing,
             },
             (Purpose::Try(_), Reply::IsHeld(false)) => {
-                self.nonce.map_or(Step::RetryNow, |nonce| self.claim(nonce, cx))
+                self.nonce.map_or(Step::RetryNow, |nonce| self.claim(nonce, None, cx))
+            }
+            (Purpose::Try(_), Reply::Free(last)) => {
+                self.nonce.map_or(Step::RetryNow, |nonce| self.claim(nonce, Some(Token(last.0 + 1)), cx))
             }
             (Purpose::Try(_), Reply::Taken | Reply::IsHeld(true) | Reply::Renewed(false)) => {
                 self.nonce = None;
@@ -121,7 +126,8 @@ impl crate::client::ClientProtocol for Protocol {
             // Release the stored claim: it would block every client, including this one, for a
             // whole lease.
             (Purpose::Try(_), Reply::NotEnoughReplicas) => Step::CleanUpAndRetryLater,
-            (Purpose::KeepAlive, Reply::Renewed(true)) => {
+            (Purpose::KeepAlive, Reply::NotEnoughReplicas) => Step::Unconfirmed,
+            (Purpose::KeepAlive, Reply::Renewed(true) | Reply::RenewedUntil(_)) => {
                 self.revision += 1;
                 Step::Renewed(cx.policy.ttl)
             }
@@ -137,12 +143,20 @@ impl crate::client::ClientProtocol for Protocol {
             (Purpose::Release, Reply::Acknowledged(false)) => Step::NotAcknowledged,
             (
                 Purpose::Release,
-                Reply::Released(_) | Reply::Renewed(_) | Reply::Acknowledged(true) | Reply::IsHeld(false),
+                Reply::Released(_)
+                | Reply::Renewed(_)
+                | Reply::RenewedUntil(_)
+                | Reply::NotEnoughReplicas
+                | Reply::Acknowledged(true)
+                | Reply::IsHeld(false),
             ) => Step::Released,
             (_, Reply::Failed(why)) => Step::Failed(why),
             (
                 _,
                 Reply::Granted { .. }
+                | Reply::GrantedUntil(..)
+                | Reply::RenewedUntil(_)
+                | Reply::Free(_)
                 | Reply::NotEnoughReplicas
                 | Reply::Taken
                 | Reply::Renewed(_)
@@ -166,8 +180,19 @@ impl crate::client::ClientProtocol for Protocol {
         let (lock, owner, at) = (cx.lock.clone(), cx.policy.identity, cx.now.wall);
         let (unconditional, namesakes) = (!cx.policy.renewal_checks_owner, cx.policy.namesakes);
         let revision = cx.policy.renews_by_revision.then_some(self.revision);
+        let overwrites = cx.policy.renewal_overwrites;
         self.nonce.map(|nonce| {
-            request(Request::Renew { lock, nonce, owner, namesakes, unconditional, revision, ttl, at })
+            request(Request::Renew {
+                lock,
+                nonce,
+                owner,
+                namesakes,
+                unconditional,
+                overwrites,
+                revision,
+                ttl,
+                at,
+            })
         })
     }
 

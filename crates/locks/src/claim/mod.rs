@@ -50,6 +50,9 @@ pub enum Request {
         owner: Option<ProcessId>,
         /// Takes the lock even if it is not free.
         unconditional: bool,
+        /// Token that the client has computed itself. `None`: the service counts.
+        #[text(skip)]
+        token: Option<Token>,
         /// Length of the lease. Zero: the lock does not expire.
         ttl: Span,
         /// Reading of the client's wall clock when it sent the request, for services that judge
@@ -69,6 +72,9 @@ pub enum Request {
         /// Extends the lease of any claim.
         #[text(skip)]
         unconditional: bool,
+        /// Writes a new claim if the sender has none.
+        #[text(skip)]
+        overwrites: bool,
         /// Number of renewals that the claim must have had, if the client names the revision that it knows.
         #[text(skip)]
         revision: Option<u32>,
@@ -179,8 +185,12 @@ pub enum Reply {
         /// Fencing token, if the service issues tokens.
         token: Option<Token>,
     },
-    /// The claim was stored, but too few replicas have confirmed it (`WAIT`). The server does not
-    /// undo the claim.
+    /// The same for a service that tells the end of the lease by its own wall clock.
+    GrantedUntil(GrantId, Wall),
+    /// The claim was renewed, and such a service tells the end of the new lease.
+    RenewedUntil(Wall),
+    /// The claim or its renewal was stored, but too few replicas have confirmed it (`WAIT`). The server does not
+    /// undo it.
     NotEnoughReplicas,
     /// Another client holds the lock.
     Taken,
@@ -195,8 +205,26 @@ pub enum Reply {
     /// Answer to [`Request::Query`]: `true` if the lock is held. Answer to [`Request::Compare`]:
     /// `true` if it is held by this claim.
     IsHeld(bool),
+    /// Answer to [`Request::Query`] for an item that is free, with its last token.
+    Free(Token),
     /// The request was not carried out.
     Failed(&'static str),
+}
+
+impl Reply {
+    /// Returns the answer of a service that also tells the end of a granted or renewed lease.
+    pub(crate) fn until(self, end: Wall) -> Self {
+        match self {
+            Self::Granted { grant, .. } => Self::GrantedUntil(grant, end),
+            Self::Renewed(true) => Self::RenewedUntil(end),
+            other => other,
+        }
+    }
+
+    /// Returns the end of the lease, if the answer tells it.
+    pub(crate) fn end_of_lease(self) -> Option<Wall> {
+        if let Self::GrantedUntil(_, end) | Self::RenewedUntil(end) = self { Some(end) } else { None }
+    }
 }
 
 impl HolderRequest for Request {
@@ -222,6 +250,7 @@ impl HolderReply for Reply {
     fn holder_state(&self) -> Option<HolderState> {
         match self {
             Self::IsHeld(held) => Some(HolderState::held(*held)),
+            Self::Free(_) => Some(HolderState::held(false)),
             Self::Failed(_) => Some(HolderState::Unknown),
             _ => None,
         }
@@ -231,6 +260,9 @@ impl HolderReply for Reply {
     }
     fn other_name(&self) -> Option<&'static str> {
         match *self {
+            Self::GrantedUntil(..) => Some("granted"),
+            Self::RenewedUntil(_) => Some("renewed"),
+            Self::Free(_) => Some(HolderState::name(false)),
             Self::Renewed(false) => Some("not-renewed"),
             Self::Released(false) => Some("not-released"),
             Self::IsHeld(is_held) => Some(HolderState::name(is_held)),

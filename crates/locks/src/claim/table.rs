@@ -130,14 +130,35 @@ impl ClaimTable {
         let lock = request.lock();
         match *request {
             Request::Claim { unconditional: false, .. } if taken => Reply::Taken,
-            Request::Claim { nonce, owner, ttl, at, .. } => {
+            Request::Claim { nonce, owner, token: stated, ttl, at, .. } => {
                 let expires = ttl > Span::ZERO;
                 let deadline = deadline(if expires { ttl } else { UNLIMITED }, at);
                 self.grant(
                     lock,
-                    Claim { nonce, holder, owner, token: token(), deadline, expires, revision: 0 },
+                    Claim {
+                        nonce,
+                        holder,
+                        owner,
+                        token: stated.or_else(token),
+                        deadline,
+                        expires,
+                        revision: 0,
+                    },
                     out,
                 )
+            }
+            Request::Renew { overwrites: true, nonce, owner, ttl, at, .. }
+                if self.0.get(lock).is_none_or(|claim| claim.holder != holder) =>
+            {
+                // The new claim is another grant than the one that its sender has lost.
+                let (token, deadline) = (token(), deadline(ttl, at));
+                let nonce = nonce ^ (token.map_or(1, |token| token.0 % 0xffff + 1) << 32);
+                self.grant(
+                    lock,
+                    Claim { nonce, holder, owner, token, deadline, expires: true, revision: 0 },
+                    out,
+                );
+                Reply::Renewed(true)
             }
             Request::Renew { nonce, owner, namesakes, unconditional, revision, ttl, at, .. } => {
                 if let Some(other) = self.0.get(lock).filter(|claim| unconditional && claim.holder != holder)

@@ -152,6 +152,11 @@ impl Client {
         }
         let server = call.server;
         self.apply_step(step, Some(call), now, out);
+        if let Msg::Reply { reply: Reply::Claim(reply), .. } = msg
+            && let Some(end) = reply.end_of_lease()
+        {
+            self.renew_before(end, purpose, now, out);
+        }
         self.arm_overdue(out);
         let Policy { gives_up_on_disconnect, backoff, notices_close, .. } = self.config.policy;
         let watches = notices_close || (self.held.is_some() && (gives_up_on_disconnect || backoff.is_some()));

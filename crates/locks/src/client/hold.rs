@@ -6,7 +6,7 @@ use kernel::{Mono, Now, Outbox, Span, Wall};
 use super::calls::{Call, Failure};
 use super::{Client, ClientState, ClientTimer, ClientTypes, Purpose};
 use crate::{
-    Acquired, Anchor, ClientEvent, ClockKind, ClockReading, EndReason, GiveUp, GrantId, Note, Token,
+    Acquired, Anchor, ClientEvent, ClockKind, ClockReading, EndReason, GiveUp, GrantId, Note, Policy, Token,
 };
 
 /// Lock that the client believes that it holds.
@@ -67,6 +67,23 @@ impl Client {
         self.renewal_due = None;
         if self.config.policy.renews && self.is_renewing {
             out.arm(ClientTimer::Renew, self.renews_until().map_or(due, |until| due.min(until)));
+        }
+    }
+
+    /// Times the next renewal by the `end` of the lease on the server's wall clock: as long before it as usual, but not before
+    /// half of the time is over. A client whose own clock is past that end renews as often as it would retry.
+    pub(super) fn renew_before(
+        &mut self,
+        end: Wall,
+        answered: Purpose,
+        now: Now,
+        out: &mut impl Outbox<ClientTypes>,
+    ) {
+        let Policy { renew_every, renew_first, retry, .. } = self.config.policy;
+        if self.held.is_some() && (answered == Purpose::KeepAlive || renew_first.is_none()) {
+            let (left, lead) = (end.since(now.wall), self.ttl.saturating_sub(renew_every));
+            let soonest = left.scaled(1, 2).max(retry).min(renew_every);
+            self.renew_at(now.mono + left.saturating_sub(lead).max(soonest), out);
         }
     }
 
@@ -329,6 +346,14 @@ impl Client {
         if self.held.is_none() || self.retries_renewal(now, out) {
             self.renew_at(now.mono + self.config.policy.retry, out);
         }
+    }
+
+    /// Handles a renewal that no replica has confirmed. A limited number of attempts covers only those without an answer.
+    pub(super) fn unconfirmed(&mut self, call: &Call, now: Now, out: &mut impl Outbox<ClientTypes>) {
+        let lock = self.config.lock.clone();
+        out.note(Note::RenewalFailed { lock, server: call.server, why: "no replica has confirmed it" });
+        self.failures = self.config.policy.failures_max.unwrap_or(self.failures);
+        self.not_renewed(now, out);
     }
 
     /// Handles the failure of a holder's renewal, and returns whether the client tries again.

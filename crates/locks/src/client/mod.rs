@@ -431,6 +431,11 @@ impl Client {
             Step::StillHeld => self.renew_at(now.mono + self.config.policy.renew_every, out),
             Step::NotExpired => self.renew_at(now.mono + self.config.policy.retry, out),
             Step::NotRenewed => self.not_renewed(now, out),
+            Step::Unconfirmed => {
+                if let Some(call) = call {
+                    self.unconfirmed(&call, now, out);
+                }
+            }
             Step::LeaseGone => match call {
                 Some(call) if self.held.is_some() && self.config.policy.ignores_loss => {
                     self.failed(call, calls::Failure::Reported("the lease is gone"), now, out);

@@ -106,6 +106,8 @@ pub(crate) enum Step {
     NotExpired,
     /// The renewal failed, and the lease may still be valid.
     NotRenewed,
+    /// No replica has confirmed the renewal.
+    Unconfirmed,
     /// The service does not know the lease, or has granted the lock to another client.
     LeaseGone,
     /// The lock counts as released only after this request as well.

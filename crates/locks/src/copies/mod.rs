@@ -26,12 +26,13 @@ use self::replication::{PING_EPOCH, PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
 pub use self::table::{Primary, Table};
 use self::votes::Votes;
-pub use self::wait::Acknowledgement;
 use self::wait::DeferredReply;
+pub use self::wait::{Acknowledgement, Wait};
 use crate::claim::{Reply, Request};
 use crate::kinds;
 use crate::kinds::prelude::{Place, Replicas};
 use crate::kinds::{AnyService, Describe, StateView};
+use crate::redis::reaper;
 use crate::service::{AddHolder, Caller, Service, ServiceOutput};
 
 /// Lag of a replica whose document states none. No product has a default for it.
@@ -110,6 +111,8 @@ pub struct Copies {
     offset: u64,
     peers: Vec<PeerStatus>,
     deferred: Vec<DeferredReply>,
+    /// Number of replicas that were connected at the last [`Wait`].
+    counted_replicas: usize,
     next_ping: Mono,
     /// The newest state that the replicas may have. Heartbeats repeat it.
     sent: Option<Rc<State>>,
@@ -139,6 +142,7 @@ impl Copies {
             started_at: Mono::default(),
             offset: 0,
             deferred: Vec::new(),
+            counted_replicas: 0,
             next_ping: Mono::default(),
             sent: None,
             backlog: Backlog::default(),
@@ -251,7 +255,7 @@ impl Service for Copies {
             [
                 self.data.get().next_deadline(now),
                 self.backlog.next_due(),
-                self.deferred.iter().filter_map(|deferred| deferred.until).min(),
+                self.deferred.iter().filter_map(DeferredReply::until).min(),
             ]
         } else {
             [self.first_vote_due(), self.promotion_due(), self.ping_of_primary_due()]
@@ -294,6 +298,13 @@ impl Service for Copies {
                 self.answer_deferred(now.mono, out);
             }
             Peer::Ack { .. } | Peer::Promote => {}
+        }
+    }
+
+    fn on_reaper(&mut self, from: ProcessId, command: &reaper::Command, now: Now, out: &mut ServiceOutput) {
+        if self.serves(now.mono) && !self.lacks_replicas(now.mono) {
+            self.data_mut().on_reaper(from, command, now, out);
+            self.after_step(now.mono, out);
         }
     }
 

@@ -3,70 +3,111 @@
 use kernel::{Mono, Span};
 
 use super::Copies;
+use super::replication::PeerStatus;
 use crate::service::{Caller, ServiceOutput};
 use crate::{claim, kinds};
 
 /// The replicas for which the answer to a change waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Acknowledgement {
-    /// A grant waits for this many, and fails after the timeout although the primary keeps it. Other changes do not wait.
-    OfGrants { replicas: usize, timeout: Span },
+    /// Only the changes for which the client sends `WAIT`.
+    OnRequest(Wait),
     /// Each change waits for this many, without a limit. A promoted server counts only those that have followed it since.
     OfChanges { replicas: usize },
 }
+
+/// The `WAIT` command of Redis. After its timeout the request fails, although the primary keeps the change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Wait {
+    /// Number of replicas for which a grant waits.
+    pub of_grant: usize,
+    /// True if a grant waits for no more replicas than are connected.
+    pub only_connected: bool,
+    /// True if a renewal waits for one replica, if any is connected.
+    pub on_renewal: bool,
+    pub timeout: Span,
+}
+
+/// Silence after which Redis drops the connection to a replica (`repl-timeout`).
+const REPLICATION_TIMEOUT: Span = Span::from_secs(60);
 
 #[derive(Clone, Debug)]
 pub(super) struct DeferredReply {
     caller: Caller,
     reply: kinds::Reply,
     offset: u64,
-    pub(super) until: Option<Mono>,
+    /// The number of replicas and the timeout of a [`Wait`].
+    wait: Option<(usize, Mono)>,
+}
+
+impl DeferredReply {
+    pub(super) fn until(&self) -> Option<Mono> {
+        self.wait.map(|(_, until)| until)
+    }
 }
 
 impl Copies {
+    /// Returns the number of replicas for which each change waits.
     fn replicas_needed(&self) -> usize {
-        match self.config.acknowledgement {
-            Acknowledgement::OfGrants { replicas, .. } => replicas,
-            Acknowledgement::OfChanges { replicas } => {
-                replicas.min(self.replicas().filter(|replica| replica.has_followed).count())
-            }
-        }
+        let Acknowledgement::OfChanges { replicas } = self.config.acknowledgement else { return 0 };
+        replicas.min(self.replicas().filter(|replica| replica.has_followed).count())
     }
 
     /// Returns the number of changes that enough replicas have.
     pub(super) fn confirmed_offset(&self) -> u64 {
-        let Some(others) = self.replicas_needed().checked_sub(1) else { return self.offset };
+        self.offset_of(self.replicas_needed())
+    }
+
+    /// Returns the number of changes that this many replicas have.
+    fn offset_of(&self, count: usize) -> u64 {
+        let Some(others) = count.checked_sub(1) else { return self.offset };
         let offsets = || self.replicas().map(|replica| replica.offset);
         let is_confirmed = |offset: &u64| offsets().filter(|other| other >= offset).count() > others;
         offsets().filter(is_confirmed).max().unwrap_or(0)
     }
 
+    /// Returns the number of replicas for which the request with this answer waits. A client counts the connected replicas
+    /// again only after a request that they have not all confirmed.
+    fn replicas_awaited(&mut self, wait: Wait, reply: &kinds::Reply, now: Mono) -> usize {
+        let is_connected = |replica: &&PeerStatus| {
+            replica.last_heard.is_some_and(|last_heard| now.since(last_heard) <= REPLICATION_TIMEOUT)
+        };
+        let kinds::Reply::Claim(reply) = reply else { return 0 };
+        let wanted = match **reply {
+            claim::Reply::Granted { .. } if !wait.only_connected => return wait.of_grant,
+            claim::Reply::Granted { .. } => wait.of_grant,
+            claim::Reply::Renewed(true) if wait.on_renewal => 1,
+            _ => return 0,
+        };
+        let connected = self.replicas().filter(is_connected).count();
+        wanted.min(connected.max(std::mem::replace(&mut self.counted_replicas, connected)))
+    }
+
     /// Defers the replies to the latest change that have to wait.
     pub(super) fn defer_replies(&mut self, now: Mono, out: &mut ServiceOutput) {
-        if self.replicas_needed() == 0 {
-            return;
-        }
         for (caller, reply) in std::mem::take(&mut out.replies) {
-            let is_grant = matches!(&reply, kinds::Reply::Claim(reply) if matches!(**reply, claim::Reply::Granted { .. }));
-            let until = match self.config.acknowledgement {
-                Acknowledgement::OfGrants { timeout, .. } if is_grant => Some(now + timeout),
-                Acknowledgement::OfChanges { .. } => None,
-                Acknowledgement::OfGrants { .. } => {
-                    out.replies.push((caller, reply));
-                    continue;
+            let wait = match self.config.acknowledgement {
+                Acknowledgement::OnRequest(wait) => {
+                    Some((self.replicas_awaited(wait, &reply, now), now + wait.timeout))
                 }
+                Acknowledgement::OfChanges { .. } => None,
             };
-            self.deferred.push(DeferredReply { caller, reply, offset: self.offset, until });
+            if wait.map_or_else(|| self.replicas_needed(), |(replicas, _)| replicas) == 0 {
+                out.replies.push((caller, reply));
+            } else {
+                self.deferred.push(DeferredReply { caller, reply, offset: self.offset, wait });
+            }
         }
     }
 
     /// Sends the replies whose change enough replicas have, and fails those that have timed out.
     pub(super) fn answer_deferred(&mut self, now: Mono, out: &mut ServiceOutput) {
-        let (confirmed, mut deferred) = (self.confirmed_offset(), std::mem::take(&mut self.deferred));
+        let mut deferred = std::mem::take(&mut self.deferred);
         deferred.retain(|deferred| {
-            if deferred.offset <= confirmed {
+            let replicas = deferred.wait.map_or_else(|| self.replicas_needed(), |(replicas, _)| replicas);
+            if deferred.offset <= self.offset_of(replicas) {
                 out.reply(deferred.caller, deferred.reply.clone());
-            } else if deferred.until.is_some_and(|until| now >= until) {
+            } else if deferred.until().is_some_and(|until| now >= until) {
                 out.reply(deferred.caller, claim::Reply::NotEnoughReplicas);
             } else {
                 return true;

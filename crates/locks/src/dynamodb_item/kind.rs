@@ -25,7 +25,7 @@ pub struct Settings {
     /// exist.
     #[serde(default)]
     pub epoch: u64,
-    /// Way in which a worker takes the lock. Default: "atomic".
+    /// Way in which a worker takes the lock. With two steps, it puts the epoch that it has read, plus 1. Default: "atomic".
     #[serde(default)]
     pub claim: RowClaim,
     /// Rejects acquire requests and renewals that would move the expiry time back. Default: false.
@@ -151,6 +151,7 @@ impl LockKind for Settings {
         let deleted_after = self.deleted_after.map(Span::from);
         let items = DynamodbItem::new(Token(self.epoch), self.clock_margin.0, deleted_after)
             .keep_latest_expiry(self.keep_latest_expiry);
+        let items = DynamodbItem { workers_count: self.claim == RowClaim::CheckThenWrite, ..items };
         self.table().server(place, &|region| AnyService::DynamodbItem(items.clone().in_region(region)))
     }
 

@@ -31,6 +31,8 @@ pub struct DynamodbItem {
     deleted_after: Option<Span>,
     /// Rejects claims and renewals that would move the expiry back.
     keeps_latest_expiry: bool,
+    /// True if a worker that reads the item before it claims it computes the next epoch itself.
+    workers_count: bool,
     region: Option<Region>,
 }
 
@@ -44,6 +46,7 @@ impl DynamodbItem {
             clock_margin,
             deleted_after,
             keeps_latest_expiry: false,
+            workers_count: false,
             region: None,
         }
     }
@@ -133,6 +136,16 @@ impl Service for DynamodbItem {
         let (first, epochs) = (self.first, &mut self.epochs);
         let mut epoch = || Some(next_token(epochs, lock, first));
         let reply = self.held.answer((caller.client, request), taken, &until, &mut epoch, out);
+        let reply = match (&**request, reply) {
+            (Request::Query { .. }, Reply::IsHeld(false)) if self.workers_count => {
+                Reply::Free(self.epochs.get(lock).copied().unwrap_or(first))
+            }
+            (&Request::Claim { token: Some(epoch), .. }, Reply::Granted { .. }) => {
+                self.epochs.insert(lock.clone(), epoch);
+                reply
+            }
+            _ => reply,
+        };
         out.reply(caller, reply);
         let item = self.item(lock);
         if let Some(region) = self.region.as_mut().filter(|_| item != before) {

@@ -257,10 +257,6 @@ impl Lock {
     pub fn issues_tokens(&self) -> bool {
         self.mechanism().tokens != Tokens::None
     }
-    /// Returns true if a client checks that the lock is free, and takes it with a second request.
-    pub fn checks_then_claims(&self) -> bool {
-        matches!(self.client(), ClientKind::Claim(protocol) if protocol.checks_then_claims())
-    }
     /// Returns true if the lock is a plain key or row, which an operator can delete.
     pub fn is_plain(&self) -> bool {
         self.has(Feature::Plain)

@@ -44,6 +44,10 @@ pub struct Settings {
     /// afterwards. Default: false.
     #[serde(default)]
     pub prefetch: bool,
+    /// Tells a consumer the end of each lease by the server's wall clock, like the LockedUntil of Service Bus. The consumer
+    /// compares it with its own wall clock to time the next renewal. Default: false; true with that `client`.
+    #[serde(default)]
+    pub locked_until: bool,
     /// Clock by which the server ends a lease. Default: "monotonic".
     #[serde(default)]
     pub clock: Option<ClockKind>,
@@ -180,6 +184,7 @@ impl LockKind for Settings {
     fn server(&self, place: Place<'_>) -> ServerConfig {
         let mut queue =
             MessageQueue::new(self.late_ack == LateAck::UntilRedelivery, self.max_deliveries, self.expiry());
+        queue.tells_expiry = self.locked_until;
         if self.late_ack == LateAck::Always {
             queue = queue.accepting_all();
         }

@@ -76,6 +76,8 @@ pub struct MessageQueue {
     accepts_late: bool,
     /// Rejects no acknowledgement.
     accepts_all: bool,
+    /// Tells a consumer the end of its lease, by the server's wall clock.
+    tells_expiry: bool,
     deliveries_max: Option<u32>,
     check: Option<Check>,
     expiry: Expiry,
@@ -85,7 +87,16 @@ impl MessageQueue {
     /// Creates a queue that has every message that a client asks for.
     pub fn new(accepts_late: bool, deliveries_max: Option<u32>, expiry: Expiry) -> Self {
         let (held, messages) = (ClaimTable::default(), Map::new());
-        Self { held, messages, accepts_late, accepts_all: false, deliveries_max, check: None, expiry }
+        Self {
+            held,
+            messages,
+            accepts_late,
+            accepts_all: false,
+            tells_expiry: false,
+            deliveries_max,
+            check: None,
+            expiry,
+        }
     }
 
     /// Lets the acknowledgement of any delivery remove the message, unless a check has put it back.
@@ -234,11 +245,17 @@ impl Service for MessageQueue {
         self.run_check(request.at(), now, out);
         if let Request::Prefetch { ref lock, nonce, ttl, at } = **request {
             let lock = lock.clone();
-            let claim = Request::Claim { lock, nonce, owner: None, unconditional: false, ttl, at };
+            let claim =
+                Request::Claim { lock, nonce, owner: None, unconditional: false, token: None, ttl, at };
             return self.prefetch(caller, &claim, now, out);
         }
         let reply = self.answer(caller, request, now, out);
-        out.reply(caller, reply);
+        match **request {
+            Request::Claim { ttl, .. } | Request::Renew { ttl, .. } if self.tells_expiry => {
+                out.reply(caller, reply.until(now.wall + ttl));
+            }
+            _ => out.reply(caller, reply),
+        }
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {

@@ -24,6 +24,9 @@ pub struct Settings {
     /// "server".
     #[serde(default)]
     pub timestamps: Timestamps,
+    /// With "client", the time between the expiry of a lease and the first takeover by another worker. Default: "0s".
+    #[serde(default)]
+    pub clock_margin: Dur,
     /// Way in which a worker takes the lock. Default: "atomic".
     #[serde(default)]
     pub claim: RowClaim,
@@ -37,7 +40,11 @@ pub struct Settings {
     /// Time that the disk needs for a commit. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
-    /// Interval at which a server without standbys syncs its changes to the disk, like the sync_interval of NATS. A
+    /// Keeps the rows only in memory, like a bucket of NATS with MemoryStorage. A crash loses them, with their tokens.
+    /// Default: false.
+    #[serde(default)]
+    pub in_memory: bool,
+    /// Interval at which a server syncs its changes to the disk, like the sync_interval of NATS. A
     /// `power-off` loses those since. Default: "0s", it syncs each change before the answer, as PostgreSQL does.
     #[serde(default)]
     pub sync_every: Dur,
@@ -126,9 +133,11 @@ impl LockKind for Settings {
     fn mechanism(&self) -> Mechanism<'_> {
         let expiry = match self.timestamps {
             Timestamps::Server => Expiry::Server(ClockKind::Wall),
-            Timestamps::Client => {
-                Expiry::Timestamp { margin: Span::ZERO, keeps_latest: false, key: LockKey::TIMESTAMPS }
-            }
+            Timestamps::Client => Expiry::Timestamp {
+                margin: self.clock_margin.0,
+                keeps_latest: false,
+                key: LockKey::TIMESTAMPS,
+            },
         };
         Mechanism {
             hold: Hold::Lease,
@@ -139,7 +148,10 @@ impl LockKind for Settings {
     }
 
     fn timer(&self, key: LockKey) -> Option<Span> {
-        self.standbys().timer(key)
+        match key {
+            LockKey::CLOCK_MARGIN if self.timestamps == Timestamps::Client => Some(self.clock_margin.0),
+            _ => self.standbys().timer(key),
+        }
     }
 
     fn kind(&self) -> &'static Kind {
@@ -157,8 +169,12 @@ impl LockKind for Settings {
     fn check(&self, check: &mut Check<'_>) {
         self.standbys().check(check);
         check.delay("sync_every", self.sync_every);
-        if self.syncs_late() && self.nodes.len() > 1 {
-            check.report("sync_every", "only a server without standbys can sync late");
+        check.delay("clock_margin", self.clock_margin);
+        if self.clock_margin.0 > Span::ZERO && self.timestamps == Timestamps::Server {
+            check.report(
+                "clock_margin",
+                "only the workers' clocks need a margin: remove it, or set `timestamps = \"client\"`",
+            );
         }
         check.counter("token", self.token, 0);
         if self.timestamps == Timestamps::Client && self.release == RowRelease::Delete {
@@ -174,7 +190,9 @@ impl LockKind for Settings {
             remedy(RemedyKind::LastingToken, "keep")
             .cause(Sign::TokenRegression, "releases delete the row with the token")
             .warning(Rule::TokenRestarts, "A release deletes the row, and the next token is 1 again."));
-        risk!(all, self.syncs_late() => sync_every = Dur::default();
+        risk!(all, self.in_memory => in_memory = false;
+            remedy(RemedyKind::Persistence, "false").cause(Sign::ForgottenOrRegression, "the server keeps nothing on disk"));
+        risk!(all, self.syncs_late() && !self.in_memory => sync_every = Dur::default();
             remedy(RemedyKind::SyncEachChange, "0s").cause(Sign::ForgottenInRestart, "the server does not sync each change to its disk"));
         if let Replication::Primary(Replicas { lag, wait: 0, .. }) = self.standbys().replication() {
             all.push_mut(Risk::new("synchronous_standbys", reset!(synchronous_standbys = 1)))
@@ -189,15 +207,18 @@ impl LockKind for Settings {
             Timestamps::Server => AnyService::PostgresRow(PostgresRow::new(Token(self.token), self.release)),
             // The row then works like an item in DynamoDB, which has no clock of its own.
             Timestamps::Client => {
-                AnyService::DynamodbItem(DynamodbItem::new(Token(self.token), Span::ZERO, None))
+                AnyService::DynamodbItem(DynamodbItem::new(Token(self.token), self.clock_margin.0, None))
             }
         };
-        let durability = if self.syncs_late() {
-            Durability::SyncedEvery(self.sync_every.0)
+        // A primary that can have lost its last changes must not lead again.
+        let (durability, restart) = if self.in_memory {
+            (Durability::Never, Restart::HandsOver)
+        } else if self.syncs_late() {
+            (Durability::SyncedEvery(self.sync_every.0), Restart::HandsOver)
         } else {
-            Durability::BeforeAnswer
+            (Durability::BeforeAnswer, Restart::Asks)
         };
-        self.standbys().server(place, service, durability, Restart::Asks)
+        self.standbys().server(place, service, durability, restart)
     }
 
     fn connect<M: Machine>(&self, servers: &[ProcessId], plan: &mut Plan<M>) {

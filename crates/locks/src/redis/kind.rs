@@ -216,14 +216,13 @@ impl LockKind for Settings {
         self.claim.risks(reset!(claim = ClaimRule::Atomic), all);
         self.release.risks(reset!(release = RedisRelease::Atomic), all);
         self.persistence.risks(self.token, None, reset!(persistence = Persistence::Always), all);
-        risk!(all, self.reaper => reaper = false;
-            remedy(RemedyKind::NoReaper, "false").cause(Sign::Deleted, "the reaper takes a silent worker for dead"));
+        super::reaper::risks(self.reaper, reset!(reaper = false), all);
     }
 
     fn server(&self, _: Place<'_>) -> ServerConfig {
-        let service =
-            Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);
-        let service = Redis { jobs: self.reaper.then(Default::default), ..service };
+        let service = Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter))
+            .with_clock(self.clock)
+            .with_reaper(self.reaper);
         single(AnyService::Redis(service), self.persistence.durability())
     }
 

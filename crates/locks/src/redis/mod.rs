@@ -47,6 +47,12 @@ impl Redis {
         Self { clock, ..self }
     }
 
+    /// Returns the same server, which also keeps the running jobs if it `has_reaper`.
+    #[must_use]
+    pub(crate) fn with_reaper(self, has_reaper: bool) -> Self {
+        Self { jobs: has_reaper.then(reaper::Jobs::default), ..self }
+    }
+
     fn reading(&self, now: Now) -> ClockReading {
         match self.clock {
             ClockKind::Wall => ClockReading::Wall(now.wall.to_whole_millis()),

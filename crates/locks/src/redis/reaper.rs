@@ -7,6 +7,7 @@
 use kernel::{Map, ProcessId, Span};
 
 use crate::claim::ClaimTable;
+use crate::kinds::prelude::{RemedyKind, Reset, Risk, Risks, Sign};
 use crate::service::ServiceOutput;
 use crate::{ClockReading, Key};
 
@@ -24,6 +25,15 @@ pub enum Command {
     Heartbeat(Key),
     /// The reaper deletes the locks of dead jobs.
     Reap,
+}
+
+/// Adds the risk of a reaper.
+pub(crate) fn risks(has_reaper: bool, reset: Reset, all: &mut Risks) {
+    if has_reaper {
+        all.push_mut(Risk::new("reaper", reset))
+            .remedy(RemedyKind::NoReaper, "false")
+            .cause(Sign::Deleted, "the reaper takes a silent worker for dead");
+    }
 }
 
 /// Time until which the job of each lock counts as alive.
@@ -44,6 +54,7 @@ impl Jobs {
     ) {
         if let Command::Heartbeat(lock) = command {
             self.0.insert(lock.clone(), now.plus(HEARTBEAT_TTL));
+            out.must_persist = true;
             return;
         }
         for held in locks.grants() {

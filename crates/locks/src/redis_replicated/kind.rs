@@ -60,6 +60,14 @@ pub struct Settings {
     /// Default: 0.
     #[serde(default)]
     pub wait: u32,
+    /// Makes a grant wait for no more replicas than are connected, so that a primary without any grants at once. Default:
+    /// false; true with Redisson.
+    #[serde(default)]
+    pub wait_only_connected: bool,
+    /// Makes each renewal wait for one replica, if any is connected. A worker with `renew.max_failures` stops renewing
+    /// after the first one that no replica confirms. Default: false; true with the `client` "redisson".
+    #[serde(default)]
+    pub wait_on_renewal: bool,
     /// Timeout of `wait`. Must be shorter than the `renew.timeout` of the workers; otherwise they
     /// give up first. After a timeout, the key remains until the worker that set it deletes it.
     /// Default: "1s".
@@ -68,6 +76,15 @@ pub struct Settings {
     /// Data that survives a crash. Default: "none".
     #[serde(default)]
     pub persistence: Persistence,
+    /// Runs the reaper of sidekiq-unique-jobs, as with the kind "redis". Default: false; true with that `client`.
+    #[serde(default)]
+    pub reaper: bool,
+    /// Interval between the runs of the reaper. Default: "10m".
+    #[serde(default = "seconds::<600>")]
+    pub reaper_interval: Dur,
+    /// Time of the reaper's first run. Default: 21 s after the start of the first worker.
+    #[serde(default)]
+    pub first_check: Option<Dur>,
     /// Time that a server's disk needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
@@ -123,7 +140,12 @@ impl LockKind for Settings {
     }
 
     fn timer(&self, key: LockKey) -> Option<Span> {
-        (key == LockKey::DOWN_AFTER).then_some(self.down_after.0)
+        match key {
+            LockKey::DOWN_AFTER => Some(self.down_after.0),
+            LockKey::REAPER_INTERVAL if self.reaper => Some(self.reaper_interval.0),
+            LockKey::FIRST_CHECK if self.reaper => self.first_check.map(Span::from),
+            _ => None,
+        }
     }
 
     fn assumed_lag(&self) -> Option<Span> {
@@ -137,6 +159,7 @@ impl LockKind for Settings {
         check.delay("demoted_after", self.demoted_after);
         check.interval("max_lag", self.max_lag);
         check.interval("wait_timeout", self.wait_timeout);
+        check.interval("reaper_interval", self.reaper_interval);
         let replicas = self.nodes.len().saturating_sub(1);
         for (key, wanted) in [("min_replicas", self.min_replicas), ("wait", self.wait)] {
             if wanted as usize > replicas {
@@ -156,6 +179,7 @@ impl LockKind for Settings {
         self.persistence.risks(self.token, Some(cause), reset!(persistence = Persistence::Always), all);
         risk!(all, self.wait == 0 => wait = 1; cause(Sign::ForgottenByReplica, IS_ASYNCHRONOUS));
         risk!(all, self.min_replicas == 0 => min_replicas = 1; remedy(RemedyKind::MinReplicas, "1"));
+        redis::reaper::risks(self.reaper, reset!(reaper = false), all);
     }
 
     fn server(&self, place: Place<'_>) -> ServerConfig {
@@ -166,15 +190,18 @@ impl LockKind for Settings {
             down_after: self.down_after.0,
             min_replicas: self.min_replicas as usize,
             max_lag: self.max_lag.0,
-            acknowledgement: Acknowledgement::OfGrants {
-                replicas: self.wait as usize,
+            acknowledgement: Acknowledgement::OnRequest(copies::Wait {
+                of_grant: self.wait as usize,
+                only_connected: self.wait_only_connected,
+                on_renewal: self.wait_on_renewal,
                 timeout: self.wait_timeout.0,
-            },
+            }),
             demoted_after: self.demoted_after.0,
             restart: Restart::Resumes,
         };
-        let keys =
-            Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter)).with_clock(self.clock);
+        let keys = Redis::new(self.token == RedisToken::Counter, Token(self.initial_counter))
+            .with_clock(self.clock)
+            .with_reaper(self.reaper);
         let service = Copies::new(Rc::new(config), AnyService::Redis(keys));
         single(AnyService::Copies(service), self.persistence.durability())
     }

@@ -93,7 +93,7 @@ impl crate::client::ClientProtocol for Protocol {
         let (lock, ttl, at) = (cx.lock.clone(), cx.policy.ttl, cx.now.wall);
         Step::Send(
             AcquirePhase::Claim,
-            request(Request::Claim { lock, nonce, owner: None, unconditional: false, ttl, at }),
+            request(Request::Claim { lock, nonce, owner: None, unconditional: false, token: None, ttl, at }),
         )
     }
 
@@ -103,9 +103,13 @@ impl crate::client::ClientProtocol for Protocol {
             Reply::Granted { .. } => Vote::Yes,
             Reply::Renewed(done) | Reply::Released(done) | Reply::IsHeld(done) => Vote::of(*done),
             Reply::Taken => Vote::No,
-            Reply::NotEnoughReplicas | Reply::Acknowledged(_) | Reply::Gone(_) | Reply::Failed(_) => {
-                Vote::NoReply
-            }
+            Reply::GrantedUntil(..)
+            | Reply::RenewedUntil(_)
+            | Reply::Free(_)
+            | Reply::NotEnoughReplicas
+            | Reply::Acknowledged(_)
+            | Reply::Gone(_)
+            | Reply::Failed(_) => Vote::NoReply,
         };
         self.count(purpose, vote, cx)
     }
@@ -128,6 +132,7 @@ impl crate::client::ClientProtocol for Protocol {
             owner: None,
             namesakes: Namesakes::NONE,
             unconditional: false,
+            overwrites: false,
             revision: None,
             ttl,
             at,

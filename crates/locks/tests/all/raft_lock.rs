@@ -36,6 +36,7 @@ fn beside(harness: &mut Harness, member: ProcessId, plan: &[(u64, Command)]) -> 
 
 fn claim(nonce: u64) -> Request {
     Request::Claim {
+        token: None,
         lock: "job".into(),
         nonce,
         owner: None,
@@ -46,6 +47,7 @@ fn claim(nonce: u64) -> Request {
 }
 fn renew(nonce: u64) -> Request {
     Request::Renew {
+        overwrites: false,
         lock: "job".into(),
         nonce,
         owner: None,
@@ -69,7 +71,10 @@ fn said(run: &Run, asker: ProcessId, id: u64) -> String {
         Some(locks::Reply::Claim(reply)) => match **reply {
             Reply::Granted { grant, token } => format!("{} by {}", token.expect("a term").0, grant.0),
             Reply::Taken => "taken".into(),
-            Reply::Acknowledged(_) | Reply::Gone(_) => unreachable!("only a queue answers so"),
+            Reply::GrantedUntil(..) | Reply::RenewedUntil(_) | Reply::Acknowledged(_) | Reply::Gone(_) => {
+                unreachable!("only a queue answers so")
+            }
+            Reply::Free(_) => unreachable!("only DynamoDB answers so"),
             Reply::NotEnoughReplicas => "too few have it".into(),
             Reply::Renewed(done) => if done { "renewed" } else { "not its own" }.into(),
             Reply::Released(done) => if done { "released" } else { "not its own" }.into(),

@@ -45,7 +45,11 @@ impl Replicated {
                 down_after: s(5),
                 min_replicas: self.min_replicas,
                 max_lag: s(3),
-                acknowledgement: Acknowledgement::OfGrants { replicas: self.wait, timeout: s(1) },
+                acknowledgement: Acknowledgement::OnRequest(locks::copies::Wait {
+                    of_grant: self.wait,
+                    timeout: s(1),
+                    ..Default::default()
+                }),
                 demoted_after: self.demoted_after,
                 restart: Restart::Resumes,
             };
@@ -58,6 +62,7 @@ impl Replicated {
 
 fn claim_for(nonce: u64, ttl: u64) -> Request {
     Request::Claim {
+        token: None,
         lock: "job".into(),
         nonce,
         owner: None,
@@ -71,6 +76,7 @@ fn claim(nonce: u64) -> Request {
 }
 fn renew(nonce: u64) -> Request {
     Request::Renew {
+        overwrites: false,
         lock: "job".into(),
         nonce,
         owner: None,

@@ -79,3 +79,26 @@ fn a_scheduled_job_is_stuck_only_if_the_lock_blocks_a_further_run() {
     };
     assert_eq!(["5m", "15m"].map(result), [(1, false), (2, true)]);
 }
+
+#[test]
+fn two_workers_that_read_an_item_at_once_put_the_same_epoch() {
+    let tokens = |kind: &str| {
+        let text = format!(
+            r#"
+            duration = "30s"
+            lock = {{ kind = "{kind}", claim = "check-then-write" }}
+            store = [{{ name = "db", kind = "fenced-row" }}]
+            worker = [
+              {{ name = "A", program = [{{ acquire = "job" }}, {{ claim = "db" }}, {{ work = "1s" }}, {{ write = "db" }}] }},
+              {{ name = "B", extends = "A" }},
+            ]"#
+        );
+        let run = run(&text, &[]);
+        (
+            run.facts.leases.iter().map(|lease| lease.token.unwrap()).collect::<Vec<_>>(),
+            run.verdict.duplicates,
+        )
+    };
+    assert_eq!(tokens("dynamodb-item"), (vec![1, 1], 1));
+    assert_eq!(tokens("postgres-row"), (vec![1, 2], 0));
+}

@@ -10,7 +10,9 @@ mod fixed;
 mod health_check;
 mod lease_rows;
 mod libraries;
+mod locked_until;
 mod omissions;
+mod other_servers;
 mod paused_leader;
 mod pooler;
 mod presets;
@@ -30,6 +32,7 @@ mod standbys;
 mod supervised_work;
 mod table_with_standbys;
 mod unstated_standby;
+mod waits_for_replicas;
 mod zookeeper;
 
 use document::Document;

@@ -12,12 +12,11 @@ use scenario::{Run, simulate};
 use super::{error, run};
 
 /// Presets that need no code, each with the preset whose fixed behavior it has.
-const ONLY_A_FILE: [(Preset, Option<Preset>); 7] = [
+const ONLY_A_FILE: [(Preset, Option<Preset>); 6] = [
     (Preset::AzureBlobLease, None),
     (Preset::Hangfire, None),
     (Preset::NatsKv, None),
     (Preset::Oban, None),
-    (Preset::Quartz, None),
     (Preset::ShedlockMongodb, Some(Preset::Shedlock)),
     (Preset::SidekiqUniqueJobs, None),
 ];

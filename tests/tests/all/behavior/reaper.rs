@@ -1,6 +1,7 @@
 //! The reaper of sidekiq-unique-jobs.
 
 use document::remedies::RemedyKind;
+use explore::{LockFault, LockTable, Mark};
 use scenario::simulate;
 
 use super::{document, error, faults, holders, run};
@@ -60,4 +61,26 @@ fn a_shorter_interval_frees_the_lock_of_a_dead_job_sooner() {
     document.remedy(&scenario, RemedyKind::ReapSooner, interval).unwrap().apply(&mut document).unwrap();
     assert_eq!(holders(&simulate(&document.scenario().unwrap())), [("A", 0), ("B", 85)]);
     assert!(error(TWO_JOBS, &[("lock.reaper_interval", "0s")]).contains("reaper_interval"));
+}
+
+#[test]
+fn the_table_finds_a_jump_between_a_heartbeat_and_the_reaper() {
+    for first in ["21s", "47.5s"] {
+        let document = document(TWO_JOBS, &[("lock.first_check", first), ("lock.reaper_interval", "1h")]);
+        let table = LockTable::new(&document, &[LockTable::OWN], None).unwrap();
+        let mut search = table.rows[0].search(LockFault::ClockJump);
+        while !search.advance(u64::MAX) {}
+        assert_eq!(search.result().unwrap().mark(), Mark::Damage, "{first}");
+    }
+}
+
+#[test]
+fn a_promoted_replica_has_the_heartbeats_but_can_lack_the_lock() {
+    let holders_after = |fault: &str| {
+        let run = run(TWO_JOBS, &[("lock.kind", "redis-replicated"), ("fault", &faults(&[fault]))]);
+        holders(&run).len()
+    };
+    assert_eq!(holders_after("kind = 'failover', at = '50ms'"), 2);
+    assert_eq!(holders_after("kind = 'failover', at = '585s'"), 1);
+    assert_eq!(holders_after("kind = 'pause', on = 'A', at = '555s', for = '75s'"), 2);
 }

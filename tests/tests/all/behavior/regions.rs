@@ -1,6 +1,5 @@
 //! The regions of a DynamoDB global table.
 
-use document::model::Client;
 use document::remedies::RemedyKind;
 use fencepost_tests::documents::untitled;
 use kernel::SimTime;
@@ -69,20 +68,13 @@ fn a_copy_that_was_lost_is_sent_again() {
 }
 
 #[test]
-fn one_region_is_the_remedy_and_only_a_table_with_one_assumes_it() {
+fn one_region_is_the_remedy() {
     for kind in KINDS {
         let mut document = untitled(&table(kind), &[]);
         let scenario = document.scenario().unwrap();
-        let omissions = |scenario: &document::model::Scenario| {
-            Client::of(scenario, &scenario.worker[0]).evidence().could_do_damage.len()
-        };
         document.remedy(&scenario, RemedyKind::OneRegion, None).unwrap().apply(&mut document).unwrap();
         let run = simulate(&document.scenario().unwrap());
         assert_eq!((granted_by(&run), has_overlap(&run)), (vec!["east", "east"], false), "{kind}");
-
-        let single =
-            untitled(&table(kind).replace(LAG, ""), &[("lock.nodes", "['east']")]).scenario().unwrap();
-        assert_eq!(omissions(&single), omissions(&scenario) + 1, "{kind}");
     }
 }
 

@@ -115,9 +115,7 @@ fn a_key_of_standbys_that_makes_no_sense_is_an_error() {
     for change in [("lock.lag", "1s"), ("lock.down_after", "3s"), SYNCHRONOUS] {
         assert!(error(&alone, &[change]).contains(change.0));
     }
-    for change in
-        [("lock.synchronous_standbys", "2"), ("lock.sync_every", "1s"), ("worker.A.client", "nats-kv")]
-    {
+    for change in [("lock.synchronous_standbys", "2"), ("lock.clock_margin", "1s")] {
         assert!(error(JOB, &[change]).contains(change.0), "{change:?}");
     }
 }

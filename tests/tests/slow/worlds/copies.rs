@@ -17,7 +17,7 @@ const SOON: (&str, &str) = ("lock.down_after", "2s");
 const TABLE: (&str, &str) = ("store.S1.kind", "session-checked");
 
 /// Kinds of lock, each with the keys of a mode.
-const MODES: [(&str, &[(&str, &str)]); 15] = [
+const MODES: [(&str, &[(&str, &str)]); 17] = [
     ("message-queue", &[THREE, SOON]),
     ("message-queue", &[("lock.persistence", "none"), ("lock.clock", "wall")]),
     (
@@ -27,6 +27,8 @@ const MODES: [(&str, &[(&str, &str)]); 15] = [
     ("postgres-row", &[THREE, SOON]),
     ("postgres-row", &[THREE, SOON, ("lock.synchronous_standbys", "1")]),
     ("postgres-row", &[("lock.sync_every", "3s")]),
+    ("postgres-row", &[THREE, SOON, ("lock.in_memory", "true"), ("lock.synchronous_standbys", "1")]),
+    ("message-queue", &[("lock.locked_until", "true")]),
     ("postgres-advisory", &[THREE, SOON]),
     ("postgres-row", &[THREE, SOON, TABLE]),
     ("postgres-row", &[THREE, SOON, TABLE, ("lock.synchronous_standbys", "1")]),

@@ -1,8 +1,8 @@
 //! The moments of a run: its events without heartbeats and polls. Faults start and end in the gaps between them.
 
-use kernel::{ProcessId, SimTime, Span};
+use kernel::{ProcessId, RecordKind, SimTime, Span};
 use scenario::facts::{DeadlineBy, Ending, Facts, IncidentKind, Loss, SweepKind, WriteKind};
-use scenario::{Group, Topology};
+use scenario::{Group, Run, Topology};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Moment {
@@ -53,6 +53,8 @@ pub(super) enum Event {
     Sweep {
         finds_orphan: bool,
     },
+    /// The reaper looks for the locks of dead jobs.
+    Reap,
     Leads,
     StepsDown,
     ProgramEnds,
@@ -80,7 +82,15 @@ impl Event {
     }
 
     pub(super) const fn is_at_lock_service(self) -> bool {
-        matches!(self, Self::Grant | Self::Deadline | Self::LeaseEnds { .. } | Self::Leads | Self::StepsDown)
+        matches!(
+            self,
+            Self::Grant
+                | Self::Deadline
+                | Self::LeaseEnds { .. }
+                | Self::Reap
+                | Self::Leads
+                | Self::StepsDown
+        )
     }
 
     pub(super) const fn sends_to_lock_service(self) -> bool {
@@ -107,6 +117,15 @@ pub(super) fn moments(facts: &Facts, topology: &Topology, end: SimTime) -> Vec<M
     of_work(facts, topology, &mut add);
     kernel::order::by_key(&mut all, |moment| (moment.at, moment.kind));
     all
+}
+
+/// Returns the runs of the reaper. The facts have only those that delete a lock.
+pub(super) fn of_reaper(run: &Run) -> impl Iterator<Item = Moment> {
+    let reaper = run.topology.reaper();
+    let sent = run.trace.records().iter().filter(move |record| {
+        Some(record.process) == reaper && matches!(record.what, RecordKind::Sent { .. })
+    });
+    sent.map(|record| Moment { at: time(record.at), kind: Kind { who: record.process, what: Event::Reap } })
 }
 
 type Add<'a> = dyn FnMut(SimTime, ProcessId, Event) + 'a;

@@ -30,7 +30,8 @@ impl Survey {
     /// starts at the beginning of a gap, where it has the most time to take effect before the next moment. One round later,
     /// it starts at the end, where the last renewal is oldest. A fault that holds back a message starts only at the end.
     /// A worker that is interrupted gets both at once, because it can await an answer at the beginning and work at the end.
-    /// So do the servers before a grant, which takes them several messages.
+    /// So do the servers before a grant, which takes them several messages, and before a run of the reaper, which no
+    /// heartbeat may precede.
     pub(crate) fn starts(&self, entry: &Entry) -> Vec<Start> {
         let Some(target) = entry.target else { return vec![Start { at: Span::ZERO, round: 0 }] };
         let own: Vec<Moment> =
@@ -60,9 +61,9 @@ impl Survey {
                 Some(false) => {}
                 None => {
                     let beginning = inputs.just_after(SimTime::ZERO + gap.from).min(end);
-                    let is_granting = matches!(entry.role, Role::Server | Role::Servers)
-                        && gap.next.iter().any(|kind| kind.what == Event::Grant);
-                    let (first, second, delay) = if interrupts_worker || is_granting {
+                    let decides_on_lock = matches!(entry.role, Role::Server | Role::Servers)
+                        && gap.next.iter().any(|kind| matches!(kind.what, Event::Grant | Event::Reap));
+                    let (first, second, delay) = if interrupts_worker || decides_on_lock {
                         (end, beginning, 0)
                     } else {
                         (beginning, end, 1)

@@ -10,7 +10,7 @@ use scenario::{Group, Judged, Trial, simulate};
 
 use super::ends::SHORTEST;
 use super::job::whole_job;
-use super::moments::{Kind, Moment, kinds, moments};
+use super::moments::{Kind, Moment, kinds, moments, of_reaper};
 use crate::kit::catalogue::{Entry, Inputs, Lengths, Role, catalogue, own_entries};
 use crate::kit::new_fault::NewFault;
 use crate::kit::outcome::gets_work_done;
@@ -129,6 +129,8 @@ impl Survey {
         };
         survey.usual_kinds = kinds(&survey.alike(moments(&settled, &run.topology, judged.end)));
         survey.moments = moments(&run.facts, &run.topology, run.end());
+        survey.moments.extend(of_reaper(&run));
+        kernel::order::by_key(&mut survey.moments, |moment| (moment.at, moment.kind));
         survey
             .moments
             .retain(|moment| survey.stand_ins.get(moment.kind.who.index()) == Some(&moment.kind.who));

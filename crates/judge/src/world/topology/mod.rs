@@ -126,8 +126,8 @@ impl Topology {
     pub fn has_regions(&self) -> bool {
         self.shape == Shape::SingleRecord && self.group(Group::LockService).count() > 1
     }
-    pub(crate) fn has_reaper(&self) -> bool {
-        self.process(REAPER).is_some()
+    pub fn reaper(&self) -> Option<ProcessId> {
+        self.process(REAPER)
     }
     /// Returns the lock that protects a store.
     pub fn lock_of(&self, store: ProcessId) -> Option<&Rc<str>> {
@@ -248,14 +248,13 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
             Group::Others if topology.lock_owner(member.process) != member.process => {
                 (workers::sidecar(scenario, &topology, member.process), Span::ZERO)
             }
-            Group::Others
-                if let Some((every, server)) = scenario.lock.reaper().zip(topology.only_server()) =>
-            {
+            Group::Others if let Some(every) = scenario.lock.reaper() => {
                 // A real reaper can run at any time. A search finds its damage only if it runs during the first job.
                 let start = scenario.worker.iter().map(|worker| worker.start.unwrap_or_default().0).min();
                 let early = start.unwrap_or_default() + locks::redis::reaper::AGE_MIN + Span::from_secs(1);
                 let first = scenario.lock.timer(document::LockKey::FIRST_CHECK).unwrap_or(early);
-                (Actor::Reaper(Reaper { server, first, every }), Span::ZERO)
+                let servers = topology.group(Group::LockService).map(|server| server.process).collect();
+                (Actor::Reaper(Reaper { servers, first, every }), Span::ZERO)
             }
             Group::Others => (service.background_writer(member.process), Span::ZERO),
             Group::Workers => (workers::worker(scenario, &topology, member), Span::ZERO),

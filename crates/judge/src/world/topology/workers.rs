@@ -67,6 +67,8 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         retry_percent: renew.retry_percent.unwrap_or(100),
         rejections_max: if client.has(FixedBehavior::RepeatsRejectedRenewal) { 11 } else { 0 },
         renews_by_revision: client.has(FixedBehavior::RenewsByRevision),
+        renewal_overwrites: client.has(FixedBehavior::RenewsWithPut),
+        counts_from_last_renewal: client.has(FixedBehavior::RenewsBetweenGrants),
         namesakes: Namesakes::NONE,
         notices_close: client.has(FixedBehavior::NoticesClosedConnection),
         deletes_free_key: client.has(FixedBehavior::DeletesFreeKey),
@@ -171,7 +173,11 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
-        reports_jobs_to: scenario.lock.reaper().and(topology.only_server()),
+        reports_jobs_to: topology
+            .group(Group::LockService)
+            .filter(|_| scenario.lock.reaper().is_some())
+            .map(|server| server.process)
+            .collect(),
     };
     Actor::Worker(Worker::new(Rc::new(config)))
 }

@@ -89,6 +89,7 @@ impl Language for Names {
             "claim" => {
                 let (nonce, at) = client();
                 claim::Request::Claim {
+                    token: None,
                     lock,
                     nonce,
                     owner: None,
@@ -101,6 +102,7 @@ impl Language for Names {
             "renew" => {
                 let (nonce, at) = client();
                 claim::Request::Renew {
+                    overwrites: false,
                     lock,
                     nonce,
                     owner: None,
@@ -190,13 +192,17 @@ impl Language for Names {
                 claim::Reply::Granted { token: None, .. } => "granted".to_owned(),
                 claim::Reply::Granted { token, .. } => with_token(String::new(), token),
                 claim::Reply::Taken => "taken".to_owned(),
-                claim::Reply::Acknowledged(_) | claim::Reply::Gone(_) => {
+                claim::Reply::GrantedUntil(..)
+                | claim::Reply::RenewedUntil(_)
+                | claim::Reply::Acknowledged(_)
+                | claim::Reply::Gone(_) => {
                     unreachable!("only a queue answers so")
                 }
                 claim::Reply::NotEnoughReplicas => "too few have it".to_owned(),
                 claim::Reply::Renewed(done) => either(done, "renewed", "not its own"),
                 claim::Reply::Released(done) => either(done, "released", "not its own"),
                 claim::Reply::IsHeld(held) => either(held, "held", "free"),
+                claim::Reply::Free(_) => "free".to_owned(),
                 claim::Reply::Failed(why) => format!("failed: {why}"),
             },
             Reply::Advisory(reply) => match **reply {

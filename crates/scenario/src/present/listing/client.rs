@@ -225,6 +225,8 @@ impl Describer<'_> {
             (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
             (FixedBehavior::RepeatsRejectedRenewal, "sends a rejected renewal 11 times before it gives up"),
             (FixedBehavior::RenewsByRevision, "cannot renew again after a renewal whose answer is lost"),
+            (FixedBehavior::RenewsWithPut, "takes the key back with each renewal"),
+            (FixedBehavior::RenewsBetweenGrants, "counts a new lease from the last check-in"),
             (FixedBehavior::RenewsAsItReleases, "also renews the lease of another holder"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
