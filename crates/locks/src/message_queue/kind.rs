@@ -179,6 +179,8 @@ impl LockKind for Settings {
             reset!(persistence = Some(Persistence::Always)),
             all,
         );
+        risk!(all, self.locked_until => locked_until = false;
+            cause(Sign::LostWithWrongClock, "consumers time their renewals by the wall clock"));
     }
 
     fn server(&self, place: Place<'_>) -> ServerConfig {

@@ -148,6 +148,11 @@ impl LockKind for Settings {
         }
     }
 
+    fn is_on(&self, key: LockKey) -> bool {
+        key == LockKey::WAIT_ON_RENEWAL && self.wait_on_renewal
+            || key == LockKey::WAIT_ONLY_CONNECTED && self.wait_only_connected
+    }
+
     fn assumed_lag(&self) -> Option<Span> {
         self.lag.is_none().then_some(copies::ASSUMED_LAG)
     }

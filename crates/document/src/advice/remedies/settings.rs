@@ -59,6 +59,9 @@ pub(super) fn all_replicas(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         && scenario.lock_risks().iter().any(|risk| risk.safe_value(kind).is_some())
     {
         outlast_lag(edits, replicas);
+        if scenario.lock.is_on(LockKey::WAIT_ONLY_CONNECTED) {
+            edits.lock(LockKey::WAIT_ONLY_CONNECTED, "false");
+        }
     }
     risks(kind, edits)
 }

@@ -10,7 +10,7 @@ use crate::model::{
     Scenario, Worker,
 };
 use crate::text::{length, rounded_length};
-use format::base::{Key as _, WorkerKey};
+use format::base::{Key as _, LockKey, WorkerKey};
 
 /// Number of failed renewals in a row that no run reaches.
 const ENDLESS: u32 = 1_000;
@@ -61,9 +61,15 @@ fn renewals(client: &Client<'_>, all: &mut Risks) {
         && let Some(most) = set.max_failures.filter(|most| *most < ENDLESS)
     {
         let plural = if most == 1 { "" } else { "s" };
+        // A renewal that no replica confirms has only one attempt.
+        let limit = if client.lock.is_on(LockKey::WAIT_ON_RENEWAL) {
+            "a failed renewal".to_owned()
+        } else {
+            format!("{most} failure{plural}")
+        };
         add(all, WorkerKey::RENEW_MAX_FAILURES, |worker| renew(worker).max_failures = None)
             .remedy(Remedy::KeepRenewing, &ENDLESS.to_string())
-            .cause(Sign::LostWhileRunning, &format!("stops renewing after {most} failure{plural}"));
+            .cause(Sign::LostWhileRunning, &format!("stops renewing after {limit}"));
     }
     if client.renews
         && set.attempts.is_some_and(|attempts| client.retry.times(attempts.into()) < client.every)

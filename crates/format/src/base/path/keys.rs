@@ -61,7 +61,7 @@ keys! {
         REPLY_BEFORE_EXPIRY "reply_before_expiry", RESTORE_BUMP "restore_bump", RETRY "retry",
         SERVER_IDLE_TIMEOUT "server_idle_timeout", SESSION_HEARTBEAT "session_heartbeat", SWITCH_REGION "switch_region",
         SYNC_EVERY "sync_every", TAKEOVER "takeover", TICK "tick", TIMESTAMPS "timestamps", TOKEN "token", TTL "ttl", WAIT "wait",
-        WAIT_TIMEOUT "wait_timeout",
+        WAIT_ON_RENEWAL "wait_on_renewal", WAIT_ONLY_CONNECTED "wait_only_connected", WAIT_TIMEOUT "wait_timeout",
     }
     /// A key of the network.
     NetworkKey of Network {

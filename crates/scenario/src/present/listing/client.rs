@@ -213,7 +213,10 @@ impl Describer<'_> {
             return limits;
         }
         if let Some(most) = renew.max_failures {
-            let detail = format!(" after {} in a row", quantity(most.into(), "failures"));
+            let mut detail = format!(" after {} in a row", quantity(most.into(), "failures"));
+            if self.client.lock.is_on(document::LockKey::WAIT_ON_RENEWAL) {
+                detail += ", or when no replica confirms";
+            }
             limits.push(Behaviour { detail, ..self.fact("renew.max_failures", "stops renewing for good") });
         }
         for (fixed, text) in [
