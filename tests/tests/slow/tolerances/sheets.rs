@@ -60,6 +60,15 @@ fn a_slow_link_of_the_holder_does_not_count_for_the_requests_of_the_candidate() 
     assert!((seconds(&sheet, Figure::TakeoverStop) - 0.24).abs() < 0.005, "{:?}", sheet.json());
 }
 
+/// The check-in that was held back has the time at which it was sent, so it extends the lease to 15 s after that.
+#[test]
+fn a_candidate_can_overtake_a_renewal_that_an_outage_has_held_back() {
+    for (margin, outage) in [("7.5s", 15.0), ("4s", 11.5)] {
+        let sheet = sheet(&preset("quartz", &[("lock.clock_margin", margin)]), &[Figure::OutageSilent]);
+        assert!((seconds(&sheet, Figure::OutageSilent) - outage).abs() < 0.02, "{:?}", sheet.json());
+    }
+}
+
 #[test]
 fn a_fence_removes_the_risk_of_a_pause() {
     let billing = Document::parse(scenario::story("billing").unwrap().text).unwrap();

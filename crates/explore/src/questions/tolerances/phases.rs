@@ -103,6 +103,15 @@ pub(super) fn during_attempt(
     Some(Probe { candidate: probe.at.saturating_sub(lead).max(steady.first_start), ..probe })
 }
 
+/// Returns the run in which a silent outage holds back the candidate's request, and then the holder's renewal, if TCP
+/// delivers both at its end. The candidate is then the first to be answered, and to ask again.
+pub(super) fn overtaking(experiment: &Experiment, size: u64) -> Option<Probe> {
+    let (first, last) = starts(&experiment.steady);
+    let at = last.saturating_sub(2).max(first);
+    let applies = experiment.figure == Figure::OutageSilent && experiment.configuration.client().retransmit;
+    applies.then_some(Probe { candidate: at, at, size, ..Probe::FIRST })
+}
+
 /// Most later renewals that a fault hits.
 const LATER_RENEWALS: u64 = 48;
 

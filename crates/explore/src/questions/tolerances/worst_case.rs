@@ -148,6 +148,8 @@ impl WorstCase {
             if experiment.figure.group() == FigureGroup::Takeover {
                 return phases::during_attempt(experiment, nth, self.worst?, self.times?.0.time);
             }
+            let overtaking = phases::overtaking(experiment, size);
+            let Some(nth) = nth.checked_sub(overtaking.iter().len() as u64) else { return overtaking };
             phases::at_later_renewal(experiment, nth, size, self.worst)
                 .filter(|_| experiment.work.steps < COST_MAX)
         })
