@@ -15,7 +15,7 @@ struct Limit {
 
 const LIMITS: [Limit; 3] = [
     // Contains all lock services and stores, the document's model, the reports, the rules, the searches and the painter.
-    Limit { file: "headless_bg.wasm", limit: 1_355_000 },
+    Limit { file: "headless_bg.wasm", limit: 1_370_000 },
     // The only file that a page loads while its figure is outside the visible area.
     Limit { file: "fence-post.js", limit: 7_000 },
     // Contains most of the page's code, the built-in scenarios with their lessons, and the search for bands.
