@@ -1,6 +1,6 @@
 //! Reads the tree of values into the types of the model.
 //!
-//! Reading does not stop at the first problem. Each problem goes to the [`Diagnostics`], and a
+//! Reading does not stop at the first problem. Each problem goes to the `Diagnostics`, and a
 //! placeholder takes the place of the invalid value. At the end, a document with any problem is
 //! rejected. So one pass finds all problems, and the code for a field is one call without error
 //! handling.

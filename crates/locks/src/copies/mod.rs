@@ -1,4 +1,4 @@
-//! A primary with replicas that lag. It copies the state of any [`Service`] without a log.
+//! A primary with replicas that lag. It copies the state of any `Service` without a log.
 //!
 //! A failover promotes a replica with the data that it has. Changes that had not reached it are lost, although their clients
 //! were told otherwise, unless their [`Acknowledgement`] has waited for it. A replica gets only what the service would write to
