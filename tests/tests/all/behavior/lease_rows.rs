@@ -1,8 +1,9 @@
 //! Jobs under a lease row in PostgreSQL: repeated tokens, lost answers, and runs of a schedule that are left out.
 
-use scenario::Availability;
+use document::remedies::RemedyKind;
+use scenario::{Availability, simulate};
 
-use super::{holders, run};
+use super::{document, faults, holders, run};
 
 const JOB: &str = r#"
 duration = "60s"
@@ -101,4 +102,17 @@ fn two_workers_that_read_an_item_at_once_put_the_same_epoch() {
     };
     assert_eq!(tokens("dynamodb-item"), (vec![1, 1], 1));
     assert_eq!(tokens("postgres-row"), (vec![1, 2], 0));
+}
+
+#[test]
+fn the_clock_of_the_server_replaces_those_of_the_workers_and_their_margin() {
+    let jump = faults(&["kind = 'clock-jump', on = 'B', at = '1s', by = '1m'"]);
+    for margin in ["0s", "3s"] {
+        let changes = [("lock.timestamps", "client"), ("lock.clock_margin", margin), ("fault", &jump)];
+        let mut document = document(&JOB.replace("session-checked", "unfenced"), &changes);
+        let scenario = document.scenario().unwrap();
+        assert_eq!(simulate(&scenario).verdict.duplicates, 1, "{margin}");
+        document.remedy(&scenario, RemedyKind::OneClock, None).unwrap().apply(&mut document).unwrap();
+        assert_eq!(simulate(&document.scenario().unwrap()).verdict.duplicates, 0, "{margin}");
+    }
 }

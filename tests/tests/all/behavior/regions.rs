@@ -176,6 +176,21 @@ fn strong_consistency_excludes_the_workers_of_all_regions() {
 }
 
 #[test]
+fn strong_consistency_replaces_a_stated_lag() {
+    for kind in KINDS {
+        let mut document = untitled(&job_in_regions(kind), &[("lock.lag", "2s")]);
+        let scenario = document.scenario().unwrap();
+        document
+            .remedy(&scenario, RemedyKind::StrongConsistency, None)
+            .unwrap()
+            .apply(&mut document)
+            .unwrap();
+        let run = simulate(&document.scenario().unwrap());
+        assert_eq!((run.scenario.lock.nodes().len(), run.verdict.duplicates), (3, 0), "{kind}");
+    }
+}
+
+#[test]
 fn a_lag_or_a_mode_that_makes_no_sense_is_an_error_of_its_key() {
     let strong = [("lock.nodes", "['east', 'west', 'south']"), ("lock.consistency", "strong")];
     for (changes, key) in [

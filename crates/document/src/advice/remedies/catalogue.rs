@@ -19,16 +19,17 @@ pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
         | CheckBeforeWrite | HoldLonger | ReleaseAfterWork => programs::edit,
         WaitForReplicas | SynchronousCommit => settings::all_replicas,
         SynchronizedClocks => settings::hosts,
+        OneClock => settings::one_clock,
         OneRegion => regions::one_region,
         StrongConsistency => regions::strong_consistency,
         WaitForReplica | Checkpoints | Counter | ConnectionLock | Etcd => settings::lock,
         Redlock => settings::redlock,
         AtomicClaim | KeepParent | AtomicRelease | Majority | RecheckKey | RestoreBump | LastingToken
-        | OneClock | HolderDuration | RememberRecord | MonotonicServer | ConfirmedReads | PreVote
-        | SessionPooler | TransactionScope | Persistence | ReleaseLostClaim | MonotonicLease
-        | MonotonicSchedule | CountSuspension | CountFromRequest | NonBlocking | KeepRenewing
-        | RepeatRenewal | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects
-        | ReconnectLonger | StopAtOnce | Watchdog | StopOnRejection | SendToken | AtomicWrite | KeepFence
+        | HolderDuration | RememberRecord | MonotonicServer | ConfirmedReads | PreVote | SessionPooler
+        | TransactionScope | Persistence | ReleaseLostClaim | MonotonicLease | MonotonicSchedule
+        | CountSuspension | CountFromRequest | NonBlocking | KeepRenewing | RepeatRenewal
+        | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects | ReconnectLonger
+        | StopAtOnce | Watchdog | StopOnRejection | SendToken | AtomicWrite | KeepFence
         | AcceptEqualToken | UniqueEtags | KeepTimestamp | VerifyTransactions | RetryConflicts
         | ConsistentRead | KeepLatestExpiry | StableIdentity | NoHealthCheck | NoReaper | CpSubsystem
         | KeepLog | SyncEachChange | MinReplicas => settings::risks,

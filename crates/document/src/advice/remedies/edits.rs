@@ -120,14 +120,16 @@ impl<'a> Edits<'a> {
         self.set(&Path::lock(key), value);
     }
 
-    /// Removes a key by setting its table without it.
+    /// Removes a key by setting its table without it. That precedes the changes of its other keys, which it would undo.
     pub(super) fn unset(&mut self, path: &Path) {
         let (path, key) = &path.table_and_key();
         if let Some(mut table) = self.document.at(path).and_then(Value::as_table).cloned()
             && table.get(key).is_some()
         {
             table.remove(key);
-            self.set(path, &Value::Table(table).to_string());
+            let is_inside = |change: &ValueChange| change.target().table_and_key().0 == *path;
+            let place = self.changes.iter().position(is_inside).unwrap_or(self.changes.len());
+            self.changes.insert(place, ValueChange::new(path.clone(), &Value::Table(table).to_string()));
         }
     }
 

@@ -33,9 +33,7 @@ pub(super) fn strong_consistency(kind: Kind, edits: &mut Edits<'_>) -> Option<()
         let nodes = [first, second, "third"].map(|name| Value::String(name.to_owned()));
         edits.lock(LockKey::NODES, &Value::Array(nodes.into()).to_string());
     }
-    if edits.document.at(&Path::lock(LockKey::LAG)).is_some() {
-        edits.unset(&Path::lock(LockKey::LAG));
-    }
+    edits.unset(&Path::lock(LockKey::LAG));
     edits.lock(LockKey::CONSISTENCY, "strong");
     Some(())
 }

@@ -52,6 +52,15 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     Some(())
 }
 
+/// Lets the server's clock end a lease. A margin for the workers' clocks goes with them.
+pub(super) fn one_clock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    risks(kind, edits)?;
+    if edits.changes.iter().any(|change| change.target().is(LockKey::TIMESTAMPS)) {
+        edits.unset(&Path::lock(LockKey::CLOCK_MARGIN));
+    }
+    Some(())
+}
+
 /// Lets a grant wait for all replicas, or for a quorum.
 pub(super) fn all_replicas(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let scenario = edits.scenario;
