@@ -18,7 +18,7 @@ use crate::literal::{Literals, pascal_case};
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Keys at the top of a file. The compiler checks those of its tables.
-const KEYS: [&str; 27] = [
+const KEYS: [&str; 28] = [
     "extends",
     "title",
     "order",
@@ -34,6 +34,7 @@ const KEYS: [&str; 27] = [
     "fixed_behavior",
     "other_remedy",
     "server",
+    "server_is_sql",
     "measured",
     "outdated",
     "not_modelled",
@@ -114,7 +115,7 @@ impl File {
     }
 
     fn product(&self) -> Result<String> {
-        let kept = "title version source services server measured outdated fixed_behavior not_modelled other_remedy setting";
+        let kept = "title version source services server server_is_sql measured outdated fixed_behavior not_modelled other_remedy setting";
         let mut fields = self.table.clone();
         fields.retain(|key, _| kept.split(' ').any(|kept| kept == key));
         fields.insert("remedy".to_owned(), self.entries("remedy", "kind"));

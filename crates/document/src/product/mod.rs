@@ -67,6 +67,8 @@ pub struct Product {
     pub services: &'static [&'static str],
     /// Name of the server, if it is another product than the one after which its kind is named; or empty.
     server: &'static str,
+    /// True if that server is an SQL database.
+    server_is_sql: bool,
     measured: Option<Measured>,
     not_modelled: &'static [Omission],
     /// Remedies that the product has and the model lacks.
@@ -178,6 +180,7 @@ impl Product {
         source: "",
         services: &[],
         server: "",
+        server_is_sql: false,
         measured: None,
         not_modelled: &[],
         other_remedy: &[],

@@ -5,7 +5,7 @@
 use kernel::Span;
 
 use super::{PASS_TOKEN, PRESETS, Product, Role, SAMPLES, SIGNS, Setting};
-use crate::model::{Deployment, Scenario};
+use crate::model::Scenario;
 
 include!(concat!(env!("OUT_DIR"), "/preset.rs"));
 
@@ -61,9 +61,7 @@ impl Preset {
 
     /// Returns true if the preset's server is an SQL database, which usually has an asynchronous standby.
     pub(crate) fn can_have_standby(self) -> bool {
-        let mut omissions = self.product().not_modelled.iter();
-        self.server().is_none()
-            || omissions.any(|omission| omission.settled_by == Some(Deployment::NoStandby))
+        self.server().is_none() || self.product().server_is_sql
     }
 
     pub(super) const fn index(self) -> usize {
