@@ -70,8 +70,10 @@ impl Client {
         }
     }
 
-    /// Times the next renewal by the `end` of the lease on the server's wall clock: as long before it as usual, but not before
-    /// half of the time is over. A client whose own clock is past that end renews as often as it would retry.
+    /// Schedules the next renewal for a server that reports the `end` of the lease by its own wall clock.
+    ///
+    /// The client compares that time with its wall clock, and renews `ttl - renew_every` earlier. If little time seems to
+    /// be left, it waits for half of that time, and at least for `retry`.
     pub(super) fn renew_before(
         &mut self,
         end: Wall,

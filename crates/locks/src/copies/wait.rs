@@ -16,6 +16,16 @@ pub enum Acknowledgement {
     OfChanges { replicas: usize },
 }
 
+impl Acknowledgement {
+    /// Returns true if no answer ever waits.
+    fn is_immediate(self) -> bool {
+        matches!(
+            self,
+            Self::OnRequest(Wait { of_grant: 0, on_renewal: false, .. }) | Self::OfChanges { replicas: 0 }
+        )
+    }
+}
+
 /// The `WAIT` command of Redis. After its timeout the request fails, although the primary keeps the change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Wait {
@@ -43,6 +53,11 @@ pub(super) struct DeferredReply {
 impl DeferredReply {
     pub(super) fn until(&self) -> Option<Mono> {
         self.wait.map(|(_, until)| until)
+    }
+
+    /// Returns the number of replicas that must have the change.
+    fn replicas(&self, copies: &Copies) -> usize {
+        self.wait.map_or_else(|| copies.replicas_needed(), |(replicas, _)| replicas)
     }
 }
 
@@ -85,6 +100,9 @@ impl Copies {
 
     /// Defers the replies to the latest change that have to wait.
     pub(super) fn defer_replies(&mut self, now: Mono, out: &mut ServiceOutput) {
+        if self.config.acknowledgement.is_immediate() {
+            return;
+        }
         for (caller, reply) in std::mem::take(&mut out.replies) {
             let wait = match self.config.acknowledgement {
                 Acknowledgement::OnRequest(wait) => {
@@ -92,10 +110,11 @@ impl Copies {
                 }
                 Acknowledgement::OfChanges { .. } => None,
             };
-            if wait.map_or_else(|| self.replicas_needed(), |(replicas, _)| replicas) == 0 {
-                out.replies.push((caller, reply));
+            let deferred = DeferredReply { caller, reply, offset: self.offset, wait };
+            if deferred.replicas(self) == 0 {
+                out.replies.push((caller, deferred.reply));
             } else {
-                self.deferred.push(DeferredReply { caller, reply, offset: self.offset, wait });
+                self.deferred.push(deferred);
             }
         }
     }
@@ -104,8 +123,7 @@ impl Copies {
     pub(super) fn answer_deferred(&mut self, now: Mono, out: &mut ServiceOutput) {
         let mut deferred = std::mem::take(&mut self.deferred);
         deferred.retain(|deferred| {
-            let replicas = deferred.wait.map_or_else(|| self.replicas_needed(), |(replicas, _)| replicas);
-            if deferred.offset <= self.offset_of(replicas) {
+            if deferred.offset <= self.offset_of(deferred.replicas(self)) {
                 out.reply(deferred.caller, deferred.reply.clone());
             } else if deferred.until().is_some_and(|until| now >= until) {
                 out.reply(deferred.caller, claim::Reply::NotEnoughReplicas);

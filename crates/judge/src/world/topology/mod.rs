@@ -253,8 +253,7 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
                 let start = scenario.worker.iter().map(|worker| worker.start.unwrap_or_default().0).min();
                 let early = start.unwrap_or_default() + locks::redis::reaper::AGE_MIN + Span::from_secs(1);
                 let first = scenario.lock.timer(document::LockKey::FIRST_CHECK).unwrap_or(early);
-                let servers = topology.group(Group::LockService).map(|server| server.process).collect();
-                (Actor::Reaper(Reaper { servers, first, every }), Span::ZERO)
+                (Actor::Reaper(Reaper { servers: service.members(), first, every }), Span::ZERO)
             }
             Group::Others => (service.background_writer(member.process), Span::ZERO),
             Group::Workers => (workers::worker(scenario, &topology, member), Span::ZERO),

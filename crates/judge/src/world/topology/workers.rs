@@ -173,11 +173,10 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
-        reports_jobs_to: topology
-            .group(Group::LockService)
-            .filter(|_| scenario.lock.reaper().is_some())
-            .map(|server| server.process)
-            .collect(),
+        reports_jobs_to: match scenario.lock.reaper() {
+            Some(_) => Service::new(&scenario.lock, topology).members().to_vec(),
+            None => Vec::new(),
+        },
     };
     Actor::Worker(Worker::new(Rc::new(config)))
 }
