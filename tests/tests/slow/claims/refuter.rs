@@ -137,8 +137,13 @@ impl<'a> Refuter<'a> {
     }
 
     /// Returns the same document with growing durations, each with its run, until `is_enough` accepts one or
-    /// the limits are reached. `None` if the document is invalid.
-    fn prolong(&self, draft: &Draft, mut is_enough: impl FnMut(&Run, u64) -> bool) -> Option<(Draft, Run)> {
+    /// they reach the `longest` one. `None` if the document is invalid.
+    fn prolong(
+        &self,
+        draft: &Draft,
+        longest: fn(&Run) -> Micros,
+        mut is_enough: impl FnMut(&Run, u64) -> bool,
+    ) -> Option<(Draft, Run)> {
         let (mut last, mut run) = (draft.clone(), draft.run()?);
         let (first, silence) = (micros(run.end()), run.scenario.longest_silence().as_micros());
         let faults: Micros =
@@ -146,7 +151,7 @@ impl<'a> Refuter<'a> {
         let mut factor = 1;
         for (next, duration) in [(3, 3 * first), (10, 10 * first), (40, 40 * first + 4 * (silence + faults))]
         {
-            let duration = duration.min(affordable(&run));
+            let duration = duration.min(longest(&run));
             if is_enough(&run, factor)
                 || self.claim.scope.duration.is_some()
                 || duration <= micros(run.horizon())
@@ -163,7 +168,7 @@ impl<'a> Refuter<'a> {
     /// ten times as long. A contradiction that a longer run can take back must be there at every length.
     pub(super) fn check(&mut self, draft: &Draft, is_long: bool) -> Result<(), Refutation> {
         let (mut has_held, least) = (false, if is_long { 10 } else { 1 });
-        let last = self.prolong(draft, |run, factor| {
+        let last = self.prolong(draft, affordable, |run, factor| {
             if self.contradiction(run).is_some() {
                 return self.is_final(run);
             }
@@ -218,9 +223,11 @@ impl<'a> Refuter<'a> {
             Statement::IdleWithin(bound) => is_near(run, idle(run), bound.as_micros()),
             _ => true,
         };
-        let is_shown = forms
-            .iter()
-            .any(|form| self.prolong(form, |run, _| shows(run)).is_some_and(|(_, run)| shows(&run)));
+        let is_shown_within = |longest| {
+            let last_run = |form| self.prolong(form, longest, |run, _| shows(run));
+            forms.iter().filter_map(last_run).any(|(_, run)| shows(&run))
+        };
+        let is_shown = is_shown_within(affordable) || is_shown_within(|_| kernel::HORIZON_MAX.as_micros());
         self.judged += u64::from(matches!(self.claim.statement, Statement::Shows(_)));
         if is_shown { Ok(()) } else { Err(Refutation::new("the witness does not show it", &forms[0])) }
     }
