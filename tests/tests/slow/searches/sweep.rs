@@ -168,6 +168,42 @@ fn a_partition_starts_after_the_renewal_with_which_the_next_check_comes_latest()
     }
 }
 
+/// Only one write is slow enough, relative to the renewals, to outlast the lease and the rival's poll.
+#[test]
+fn a_partition_lets_the_lease_end_during_a_slow_write() {
+    let text = r#"
+        duration = "30s"
+        lock = { kind = "dynamodb-item", ttl = "5s", claim = "check-then-write", clock_margin = "3s" }
+        network = { delay = "40ms" }
+        store = [{ name = "db", kind = "unfenced", check_gap = "5s" }]
+        worker = [
+          { name = "A", store_timeout = "1h", program = [{ acquire = "m" }, { read = "db" }, { repeat = 2, steps = [{ work = "1s" }, { write = "db" }] }, { release = "m" }] },
+          { name = "B", extends = "A", start = "1s" },
+        ]"#;
+    assert!(cell(&untitled(text, &[]), LockFault::Partition).unwrap().is_unsafe());
+}
+
+/// On PostgreSQL, the rival polls too late for the write that outlasts the lease by most.
+#[test]
+fn a_holder_crashes_after_each_write_that_can_outlast_its_lease() {
+    for (lock, write, work, start) in [
+        ("kind = 'redis', ttl = '6s'", 4400, 300, 220),
+        ("kind = 'postgres-row', ttl = '5s'", 3800, 1900, 488),
+    ] {
+        let text = format!(
+            r#"
+            duration = "70s"
+            lock = {{ {lock} }}
+            store = [{{ name = "db", kind = "unfenced", check_gap = "{write}ms" }}]
+            worker = [
+              {{ name = "A", store_timeout = "1h", program = [{{ acquire = "m" }}, {{ read = "db" }}, {{ items = 7, steps = [{{ work = "{work}ms" }}, {{ write = "db" }}] }}, {{ release = "m" }}] }},
+              {{ name = "B", extends = "A", start = "{start}ms" }},
+            ]"#
+        );
+        assert!(cell(&untitled(&text, &[]), LockFault::Crash).unwrap().is_unsafe(), "{lock}");
+    }
+}
+
 /// The rival's poll comes late after the expiry, so the holder's checks must come later still.
 #[test]
 fn a_pause_lasts_so_long_that_a_check_just_passes() {

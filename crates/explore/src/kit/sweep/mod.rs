@@ -101,6 +101,8 @@ struct Swept {
     has_moved_overlap: bool,
     /// True once this round has [moved a loss](Survey::start_with_latest_check) away from the next check.
     has_moved_loss: bool,
+    /// True once this round has moved a loss [to the slow writes](Survey::starts_with_late_write).
+    has_moved_to_writes: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -169,6 +171,7 @@ impl Sweep {
                     races: Vec::new(),
                     has_moved_overlap: false,
                     has_moved_loss: false,
+                    has_moved_to_writes: false,
                 },
                 entry,
             ))
@@ -258,7 +261,7 @@ impl Sweep {
         self.courses.clear();
         for fault in &mut self.faults {
             fault.races.clear();
-            (fault.has_moved_overlap, fault.has_moved_loss) = (false, false);
+            (fault.has_moved_overlap, fault.has_moved_loss, fault.has_moved_to_writes) = Default::default();
         }
     }
 
@@ -367,18 +370,25 @@ impl Sweep {
         }
     }
 
-    /// If only a check has stopped a holder after its loss, the same fault comes next at the start with the latest such check.
+    /// If a holder has lost the lock in a run, the same fault comes next at the starts with which it acts longest after that:
+    /// until its next check, or by a write that is on its way.
     fn move_loss(&mut self, case: Case, facts: &Facts) {
-        let fault = &mut self.faults[case.fault];
+        let (fault, mut starts) = (&mut self.faults[case.fault], Vec::new());
         if !fault.has_moved_loss
             && let Some(at) = self.survey.start_with_latest_check(case.at, facts)
         {
             fault.has_moved_loss = true;
-            let (first, last) = fault.range;
-            self.waiting.extend(
-                (at != case.at && (first..=last).contains(&steps(at))).then_some(Case { at, ..case }),
-            );
+            starts.push(at);
         }
+        if !fault.has_moved_to_writes
+            && let Some(before_writes) = self.survey.starts_with_late_write(case.at, facts)
+        {
+            fault.has_moved_to_writes = true;
+            starts.extend(before_writes);
+        }
+        let (first, last) = fault.range;
+        starts.retain(|at| *at != case.at && (first..=last).contains(&steps(*at)));
+        self.waiting.extend(starts.into_iter().map(|at| Case { at, ..case }));
     }
 
     /// Notes the starts around that of the case with which the run makes the same decisions.

@@ -93,6 +93,11 @@ impl Event {
         )
     }
 
+    /// Returns true if the holder learns that its lease has begun anew.
+    pub(super) const fn starts_lease(self) -> bool {
+        matches!(self, Self::Acquired | Self::Renewed)
+    }
+
     pub(super) const fn sends_to_lock_service(self) -> bool {
         matches!(self, Self::Request | Self::RenewalSent | Self::HoldEnds { is_released: true })
     }

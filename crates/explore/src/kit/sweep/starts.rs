@@ -129,13 +129,8 @@ impl Survey {
     /// another renewal with which that work lasts longest. The loss follows the last renewal, and the checks keep their times.
     pub(super) fn start_with_latest_check(&self, at: Span, facts: &Facts) -> Option<Span> {
         let StopByCheck { holder, lost, .. } = StopByCheck::after(at, facts)?;
-        let times_of = |is_it: fn(Event) -> bool| -> Vec<Span> {
-            let own =
-                self.moments.iter().filter(|moment| moment.kind.who == holder && is_it(moment.kind.what));
-            own.map(|moment| moment.at).collect()
-        };
-        let renewals = times_of(|event| matches!(event, Event::Acquired | Event::Renewed));
-        let checks = times_of(|event| matches!(event, Event::Check { .. }));
+        let renewals = self.times_of(holder, Event::starts_lease);
+        let checks = self.times_of(holder, |event| matches!(event, Event::Check { .. }));
         let lease = lost.saturating_sub(*renewals.iter().rfind(|renewed| **renewed <= at)?);
         let work_after = |renewed: Span| {
             let check = checks.get(checks.partition_point(|check| *check < renewed + lease))?;
@@ -144,6 +139,43 @@ impl Survey {
         let with_work = renewals.iter().filter_map(|renewed| Some((work_after(*renewed)?, *renewed)));
         let (_, renewed) = with_work.min_by_key(|(work, _)| Reverse(*work))?;
         Some(self.inputs[holder.index()].just_after(SimTime::ZERO + renewed))
+    }
+
+    /// If a holder has lost its lease in the run of a fault from `at`, returns a start for each write that can be on its way at the
+    /// deadline. The one that is decided longest after it comes last. Each needs a run, because the rival's next poll differs.
+    pub(super) fn starts_with_late_write(&self, at: Span, facts: &Facts) -> Option<Vec<Span>> {
+        let (hold, stopped) = facts.beliefs.iter().find_map(|hold| {
+            let stopped = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
+            (time(hold.from) <= at && at <= stopped).then_some((hold, stopped))
+        })?;
+        let deadline = time(facts.leases[hold.lease?].deadlines.last()?.until);
+        let renewals = self.times_of(hold.worker, Event::starts_lease);
+        let last_renewal = |at: Span| renewals[..renewals.partition_point(|renewed| *renewed <= at)].last();
+        let renewed = *last_renewal(at)?;
+        let (lease, work) = (deadline.saturating_sub(renewed), stopped.saturating_sub(renewed));
+        let decisions = self.times_of(hold.worker, |event| matches!(event, Event::Decision { .. }));
+        let with_lateness = |sent: Span| {
+            // A holder that stops at once must have sent the write. Any other one needs only the lease for that.
+            let start = if stopped == at {
+                sent
+            } else {
+                *renewals.get(renewals.partition_point(|renewed| *renewed + work <= sent))?
+            };
+            let deadline = *last_renewal(start)? + lease;
+            let decided = *decisions.get(decisions.partition_point(|decided| *decided < sent))?;
+            (start <= sent && sent < deadline && deadline < decided)
+                .then(|| (decided.saturating_sub(deadline), start))
+        };
+        let sends = self.times_of(hold.worker, |event| matches!(event, Event::Send(_)));
+        let mut late: Vec<(Span, Span)> = sends.into_iter().filter_map(with_lateness).collect();
+        kernel::order::by_key(&mut late, |(lateness, _)| *lateness);
+        let after = |(_, start)| self.inputs[hold.worker.index()].just_after(SimTime::ZERO + start);
+        (!late.is_empty()).then(|| late.into_iter().map(after).collect())
+    }
+
+    fn times_of(&self, who: ProcessId, is_wanted: fn(Event) -> bool) -> Vec<Span> {
+        let own = self.moments.iter().filter(|moment| moment.kind.who == who && is_wanted(moment.kind.what));
+        own.map(|moment| moment.at).collect()
     }
 
     /// Returns the start after which a holder hears nothing for the longest time before it writes. A holder that checks its
