@@ -2,7 +2,7 @@
 
 use actors::types::Write;
 use document::Document;
-use document::model::{Lock, Shape};
+use document::model::{FaultKind, Lock, Shape};
 use kernel::{Delivery, ProcessId, RecordKind, Rng, SimTime, Span, Stream};
 use scenario::system::{Prominence, Topic};
 use scenario::{Group, Run, simulate};
@@ -85,6 +85,17 @@ fn servers_that_persisted(run: &Run, entry: usize, until: SimTime) -> usize {
     servers.len()
 }
 
+/// Returns true if a server has lost its log, so that an entry has the index of one that was committed before. A follower
+/// confirms its committed entries without comparing them, so it then confirms an entry that it does not have.
+fn replaces_committed(run: &Run, entry: usize) -> bool {
+    let (entries, faults) = (&run.logs().entries, &run.topology.faults);
+    let index = |entry: usize| entries[entry].id.map(|id| id.index);
+    let is_committed = |other: usize| entries[other].commit.is_some() && index(other) == index(entry);
+    let loses_log =
+        faults.iter().any(|fault| matches!(fault.kind, FaultKind::Restore | FaultKind::LostWrites));
+    loses_log && index(entry).is_some() && (0..entry).any(is_committed)
+}
+
 fn check_log(run: &Run, layout: &Layout, seen: &mut Seen) {
     let (logs, servers) = (run.logs(), run.topology.group(Group::LockService).count());
     for mark in &layout.servers.commits {
@@ -94,7 +105,8 @@ fn check_log(run: &Run, layout: &Layout, seen: &mut Seen) {
             (commit.leader, layout.scale.x(commit.at))
         );
         for &entry in &commit.entries {
-            assert!(2 * servers_that_persisted(run, entry, commit.at) > servers, "{commit:?}");
+            let has_majority = 2 * servers_that_persisted(run, entry, commit.at) > servers;
+            assert!(has_majority || replaces_committed(run, entry), "{commit:?}");
             let earlier = logs.entries[entry]
                 .writes
                 .iter()
