@@ -307,6 +307,7 @@ impl Contrast {
             {
                 Some(Self::InTime(with))
             }
+            Change::Replaced { with, .. } if is_same_election(change) && !with.is_upset() => None,
             Change::Added(with) | Change::Replaced { with, .. } => Some(Self::Happens(with)),
             Change::Moved { with, without } => Some(Self::Moves { entry: with, otherwise: without.at }),
             Change::Removed(entry) if entry.at <= course.end && (is_grant(entry) || entry.is_write()) => {
@@ -343,6 +344,12 @@ fn is_election(entry: Entry) -> bool {
     matches!(entry.what, What::Led { .. })
 }
 
+/// Returns true if the same server becomes the leader at the same time in both runs.
+fn is_same_election(change: Change) -> bool {
+    matches!(change, Change::Replaced { with, without }
+        if is_election(with) && (with.at, with.process) == (without.at, without.process))
+}
+
 /// The first event that only one of two runs has at its time.
 #[derive(Clone, Copy)]
 pub struct Parting {
@@ -368,9 +375,14 @@ pub struct Comparison {
 }
 
 impl Comparison {
+    /// Returns true if an election of this run differs, if only in the lease that the new leader restarts.
+    pub(super) fn changes_election(&self) -> bool {
+        self.changes.iter().any(|change| change.with().is_some_and(is_election))
+    }
+
     /// Returns true if a server becomes the leader only in this run, or at another time.
     pub(super) fn changes_leader(&self) -> bool {
-        self.changes.iter().any(|change| change.with().is_some_and(is_election))
+        self.changes.iter().any(|change| change.with().is_some_and(is_election) && !is_same_election(*change))
     }
 
     /// Compares two runs that are the same before the instant `from`.

@@ -99,7 +99,7 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
                 (longer, longer_without) = (None, None);
             }
             let explains_expiry =
-                (is_skew || comparison.changes_leader()) && explainer.moves_expiry(&comparison.changes);
+                (is_skew || comparison.changes_election()) && explainer.moves_expiry(&comparison.changes);
             let explains_takeover = explainer.affects_group(block, Group::LockService)
                 && (explainer.moves_takeover(&comparison.changes)
                     || explainer.changes_wait(block, &comparison.changes));

@@ -175,6 +175,12 @@ fn a_partition_of_a_server_from_itself_does_not_hide_failed_attempts() {
     check_seed(100_103_000_882);
 }
 
+/// A lost message decides only whether the next leader restarts a lease that is renewed anyway.
+#[test]
+fn a_fault_is_no_step_for_an_election_that_happens_without_it() {
+    check_seed(31_001_000_112);
+}
+
 fn check_seed(seed: u64) {
     check_drop(drops_of([seed].into_iter()).next().unwrap());
 }
