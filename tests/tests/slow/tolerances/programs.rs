@@ -100,6 +100,26 @@ fn parts_in_any_order_give_the_same_sheet() {
     assert_eq!(search.result(), Tolerances::of(&document).unwrap());
 }
 
+/// After a pause of nearly a lease, the client sends a new KeepAlive. After a shorter one it sends the old one, and waits for too long.
+#[test]
+fn a_pause_can_cost_a_session_that_a_longer_one_keeps() {
+    for (ttl, grace, failing) in [("4s", "2s", 3.0), ("6s", "3s", 4.5)] {
+        let text = format!(
+            r#"
+            duration = "30s"
+            lock = {{ kind = "chubby", ttl = "{ttl}", grace = "{grace}" }}
+            network = {{ jitter = "10ms", delay = "260us" }}
+            worker = [
+              {{ name = "A", program = [{{ acquire = "m" }}, {{ repeat = 15, steps = [{{ work = "1s" }}, {{ check = "stop-time" }}] }}] }},
+              {{ name = "B", extends = "A", start = "1s" }},
+            ]"#
+        );
+        let sheet = sheet(&fencepost_tests::documents::untitled(&text, &[]), &[Figure::Pause]);
+        let survived = seconds(&sheet, Figure::Pause);
+        assert!((failing - 0.2..failing).contains(&survived), "{ttl}: {survived}");
+    }
+}
+
 #[test]
 fn a_pause_in_the_middle_of_a_write_is_a_risk() {
     let story = Document::parse(scenario::story("dynamodb").unwrap().text).unwrap();

@@ -112,6 +112,18 @@ pub(super) fn overtaking(experiment: &Experiment, size: u64) -> Option<Probe> {
     applies.then_some(Probe { candidate: at, at, size, ..Probe::FIRST })
 }
 
+/// Number of parts into which [`shorter`] divides a size. A sampled figure may be a fifth too high.
+const PARTS: u64 = 8;
+
+/// Returns faults that begin just before a renewal and are shorter than `size`, the shortest first.
+///
+/// A loss need not grow with the size. After a long pause a holder gives its request up and sends a new one, but after a
+/// shorter pause it sends the old one, whose lease counts from before the pause.
+pub(super) fn shorter(experiment: &Experiment, size: u64) -> Vec<Probe> {
+    let sizes = (1..PARTS).map(|part| size * part / PARTS).filter(|size| *size > 0);
+    sizes.map(|size| decisive(experiment, experiment.targets() - 1, size)).collect()
+}
+
 /// Most later renewals that a fault hits.
 const LATER_RENEWALS: u64 = 48;
 

@@ -116,6 +116,14 @@ impl WorstCase {
             self.examine(lab, probe).await?;
             self.end_round(known)?;
         }
+        if self.has_length() && self.worst.is_some() && !self.can_prove() {
+            for probe in phases::shorter(&self.experiment, self.examined_size()) {
+                if probe.size < self.examined_size() {
+                    self.examine(lab, probe).await?;
+                    self.end_round(known)?;
+                }
+            }
+        }
         Ok(())
     }
 
