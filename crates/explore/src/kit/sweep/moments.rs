@@ -93,7 +93,7 @@ impl Event {
         )
     }
 
-    /// Returns true if the holder learns that its lease has begun anew.
+    /// Returns true for a grant or a renewal that has reached the holder.
     pub(super) const fn starts_lease(self) -> bool {
         matches!(self, Self::Acquired | Self::Renewed)
     }
