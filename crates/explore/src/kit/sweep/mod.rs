@@ -7,6 +7,7 @@
 //!
 //! If a sweep misses a fault, one of these rules is wrong. Mend the rule, and never add a start or raise a count.
 
+mod after_loss;
 mod ends;
 mod forks;
 mod job;
@@ -25,6 +26,7 @@ use kernel::{Region, SimTime, Span, observe};
 use scenario::facts::Facts;
 use scenario::{Judged, Trial};
 
+use self::after_loss::{FaultRun, RULES};
 pub(crate) use self::ends::SHORTEST;
 use self::ends::{Ends, Race, Side, size_with_latest_check, sizes_between};
 use self::moments::{Event, Kind, Moment, kinds, moments};
@@ -97,12 +99,8 @@ struct Swept {
     cover: Cover,
     /// The races that this round has bisected.
     races: Vec<Race>,
-    /// True once this round has [moved an overlap](Survey::start_with_write_in_overlap) to a write.
-    has_moved_overlap: bool,
-    /// True once this round has [moved a loss](Survey::start_with_latest_check) away from the next check.
-    has_moved_loss: bool,
-    /// True once this round has moved a loss [to the slow writes](Survey::starts_with_late_write).
-    has_moved_to_writes: bool,
+    /// For each of the [`RULES`], true once this round has applied it.
+    has_applied: [bool; RULES.len()],
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -169,9 +167,7 @@ impl Sweep {
                     range,
                     cover,
                     races: Vec::new(),
-                    has_moved_overlap: false,
-                    has_moved_loss: false,
-                    has_moved_to_writes: false,
+                    has_applied: Default::default(),
                 },
                 entry,
             ))
@@ -261,7 +257,7 @@ impl Sweep {
         self.courses.clear();
         for fault in &mut self.faults {
             fault.races.clear();
-            (fault.has_moved_overlap, fault.has_moved_loss, fault.has_moved_to_writes) = Default::default();
+            fault.has_applied = Default::default();
         }
     }
 
@@ -349,46 +345,22 @@ impl Sweep {
             self.faults.iter_mut().for_each(|fault| fault.races.clear());
             self.record.found = Some(hit.clone());
         } else if self.sought != Sought::LongestIdle {
-            self.move_overlap(case, &facts);
-            self.move_loss(case, &facts);
+            self.start_again(case, &facts);
         }
         hit
     }
 
-    /// If two workers have held the lock in a run, the same fault comes next at the starts with which a write can fall into that time.
-    fn move_overlap(&mut self, case: Case, facts: &Facts) {
+    /// If a holder has lost the lock in a run, the same fault comes next at [further starts](after_loss).
+    fn start_again(&mut self, case: Case, facts: &Facts) {
         let fault = &mut self.faults[case.fault];
-        let (first, last) = fault.range;
-        if !fault.has_moved_overlap
-            && let Some((holder, moved)) = self.survey.start_with_write_in_overlap(case.at, facts)
-            && (first..=last).contains(&steps(moved))
-        {
-            fault.has_moved_overlap = true;
-            let in_silence = self.survey.start_of_silence_before_write(holder);
-            let in_silence = in_silence.filter(|at| (first..=last).contains(&steps(*at)));
-            self.waiting.extend(in_silence.into_iter().chain([moved]).map(|at| Case { at, ..case }));
+        let run = FaultRun { survey: &self.survey, facts, at: case.at, range: fault.range };
+        for (rule, has_applied) in RULES.iter().zip(&mut fault.has_applied) {
+            if !*has_applied && let Some(starts) = rule(&run) {
+                *has_applied = true;
+                let new = starts.into_iter().filter(|at| *at != case.at && run.allows(*at));
+                self.waiting.extend(new.map(|at| Case { at, ..case }));
+            }
         }
-    }
-
-    /// If a holder has lost the lock in a run, the same fault comes next at the starts with which it acts longest after that:
-    /// until its next check, or by a write that is on its way.
-    fn move_loss(&mut self, case: Case, facts: &Facts) {
-        let (fault, mut starts) = (&mut self.faults[case.fault], Vec::new());
-        if !fault.has_moved_loss
-            && let Some(at) = self.survey.start_with_latest_check(case.at, facts)
-        {
-            fault.has_moved_loss = true;
-            starts.push(at);
-        }
-        if !fault.has_moved_to_writes
-            && let Some(before_writes) = self.survey.starts_with_late_write(case.at, facts)
-        {
-            fault.has_moved_to_writes = true;
-            starts.extend(before_writes);
-        }
-        let (first, last) = fault.range;
-        starts.retain(|at| *at != case.at && (first..=last).contains(&steps(*at)));
-        self.waiting.extend(starts.into_iter().map(|at| Case { at, ..case }));
     }
 
     /// Notes the starts around that of the case with which the run makes the same decisions.

@@ -1,7 +1,7 @@
 //! The moments of a run: its events without heartbeats and polls. Faults start and end in the gaps between them.
 
 use kernel::{ProcessId, RecordKind, SimTime, Span};
-use scenario::facts::{DeadlineBy, Ending, Facts, IncidentKind, Loss, SweepKind, WriteKind};
+use scenario::facts::{Belief, DeadlineBy, Ending, Facts, IncidentKind, Loss, SweepKind, WriteKind};
 use scenario::{Group, Run, Topology};
 
 #[derive(Clone, Copy, Debug)]
@@ -244,8 +244,7 @@ pub(super) struct StopByCheck {
 impl StopByCheck {
     /// Returns the first one whose loss does not precede `at`.
     pub(super) fn after(at: Span, facts: &Facts) -> Option<Self> {
-        facts.beliefs.iter().find_map(|hold| {
-            let lost = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
+        lost_holds(facts).find_map(|(hold, lost)| {
             let checks = |result: bool| {
                 let own = facts.incidents.iter().filter(move |check| {
                     check.process == hold.worker
@@ -258,6 +257,12 @@ impl StopByCheck {
             Some(Self { holder: hold.worker, passed, lost, failed })
         })
     }
+}
+
+/// Returns the holds that have ended without a release, each with the time of that end.
+pub(super) fn lost_holds(facts: &Facts) -> impl Iterator<Item = (&Belief, Span)> {
+    let lost = |hold: &Belief| hold.ended.filter(|(_, why)| *why != Loss::Released).map(|(at, _)| time(at));
+    facts.beliefs.iter().filter_map(move |hold| Some((hold, lost(hold)?)))
 }
 
 /// Returns the kinds of some moments, sorted and without repetitions.

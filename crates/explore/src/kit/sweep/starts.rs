@@ -1,15 +1,13 @@
 //! The starts of a fault: in the gaps between the moments of its target in the run without it.
 
-use std::cmp::Reverse;
 use std::ops::Range;
 
 use document::model::FaultKind;
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
-use scenario::facts::{Facts, Loss};
 
 use super::Survey;
-use super::moments::{Event, Gap, Kind, Moment, StopByCheck, gaps, moments, time};
+use super::moments::{Event, Gap, Kind, Moment, gaps, moments};
 use crate::kit::catalogue::{Entry, Inputs, Role};
 use crate::kit::cover::Steps;
 use crate::kit::new_fault::Form;
@@ -99,99 +97,6 @@ impl Survey {
     /// Returns the starts of round 0.
     pub(crate) fn first_starts(&self, entry: &Entry) -> impl Iterator<Item = Span> {
         self.starts(entry).into_iter().take_while(|start| start.round == 0).map(|start| start.at)
-    }
-
-    /// If a holder has not yet noticed its loss when its successor begins, in the run of a fault from `at`, returns that holder,
-    /// and the later start with which its next write is due in the middle of that overlap. No moment marks it, because the
-    /// holder learns of the loss by a heartbeat.
-    pub(super) fn start_with_write_in_overlap(&self, at: Span, facts: &Facts) -> Option<(ProcessId, Span)> {
-        facts.beliefs.iter().find_map(|hold| {
-            let noticed = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
-            let mut others =
-                facts.beliefs.iter().filter(|next| next.lock == hold.lock && next.worker != hold.worker);
-            let succeeded =
-                others.find(|next| at.max(time(hold.from)) < time(next.from)).map(|next| time(next.from))?;
-            let middle = (succeeded + noticed).scaled(1, 2);
-            let is_next_write = |moment: &&Moment| {
-                moment.kind.who == hold.worker
-                    && matches!(moment.kind.what, Event::Send(_))
-                    && noticed <= moment.at
-            };
-            if noticed <= succeeded {
-                return None;
-            }
-            let write = self.moments.iter().find(is_next_write)?;
-            Some((hold.worker, span(steps(at + write.at.saturating_sub(middle)))))
-        })
-    }
-
-    /// If a holder has worked on after its loss until a check stopped it, in the run of a fault from `at`, returns the start after
-    /// another renewal with which that work lasts longest. The loss follows the last renewal, and the checks keep their times.
-    pub(super) fn start_with_latest_check(&self, at: Span, facts: &Facts) -> Option<Span> {
-        let StopByCheck { holder, lost, .. } = StopByCheck::after(at, facts)?;
-        let renewals = self.times_of(holder, Event::starts_lease);
-        let checks = self.times_of(holder, |event| matches!(event, Event::Check { .. }));
-        let lease = lost.saturating_sub(*renewals.iter().rfind(|renewed| **renewed <= at)?);
-        let work_after = |renewed: Span| {
-            let check = checks.get(checks.partition_point(|check| *check < renewed + lease))?;
-            Some(check.saturating_sub(renewed + lease))
-        };
-        let with_work = renewals.iter().filter_map(|renewed| Some((work_after(*renewed)?, *renewed)));
-        let (_, renewed) = with_work.min_by_key(|(work, _)| Reverse(*work))?;
-        Some(self.inputs[holder.index()].just_after(SimTime::ZERO + renewed))
-    }
-
-    /// If a holder has lost its lease in the run of a fault from `at`, returns a start for each write that can be on its way at the
-    /// deadline. The one that is decided longest after it comes last. Each needs a run, because the rival's next poll differs.
-    pub(super) fn starts_with_late_write(&self, at: Span, facts: &Facts) -> Option<Vec<Span>> {
-        let (hold, stopped) = facts.beliefs.iter().find_map(|hold| {
-            let stopped = time(hold.ended.filter(|(_, why)| *why != Loss::Released)?.0);
-            (time(hold.from) <= at && at <= stopped).then_some((hold, stopped))
-        })?;
-        let deadline = time(facts.leases[hold.lease?].deadlines.last()?.until);
-        let renewals = self.times_of(hold.worker, Event::starts_lease);
-        let last_renewal = |at: Span| renewals[..renewals.partition_point(|renewed| *renewed <= at)].last();
-        let renewed = *last_renewal(at)?;
-        let (lease, work) = (deadline.saturating_sub(renewed), stopped.saturating_sub(renewed));
-        let decisions = self.times_of(hold.worker, |event| matches!(event, Event::Decision { .. }));
-        let with_lateness = |sent: Span| {
-            // A holder that stops at once must have sent the write. Any other one needs only the lease for that.
-            let start = if stopped == at {
-                sent
-            } else {
-                *renewals.get(renewals.partition_point(|renewed| *renewed + work <= sent))?
-            };
-            let deadline = *last_renewal(start)? + lease;
-            let decided = *decisions.get(decisions.partition_point(|decided| *decided < sent))?;
-            (start <= sent && sent < deadline && deadline < decided)
-                .then(|| (decided.saturating_sub(deadline), start))
-        };
-        let sends = self.times_of(hold.worker, |event| matches!(event, Event::Send(_)));
-        let mut late: Vec<(Span, Span)> = sends.into_iter().filter_map(with_lateness).collect();
-        kernel::order::by_key(&mut late, |(lateness, _)| *lateness);
-        let after = |(_, start)| self.inputs[hold.worker.index()].just_after(SimTime::ZERO + start);
-        (!late.is_empty()).then(|| late.into_iter().map(after).collect())
-    }
-
-    fn times_of(&self, who: ProcessId, is_wanted: fn(Event) -> bool) -> Vec<Span> {
-        let own = self.moments.iter().filter(|moment| moment.kind.who == who && is_wanted(moment.kind.what));
-        own.map(|moment| moment.at).collect()
-    }
-
-    /// Returns the start after which a holder hears nothing for the longest time before it writes. A holder that checks its
-    /// lock at intervals notices a loss at the same time for all starts between two checks, so only this one may reach a write.
-    pub(super) fn start_of_silence_before_write(&self, holder: ProcessId) -> Option<Span> {
-        let writes_at = |at: Span| {
-            let later = &self.moments[self.moments.partition_point(|moment| moment.at < at)..];
-            let mut then = later.iter().take_while(|moment| moment.at == at);
-            then.any(|moment| moment.kind.who == holder && matches!(moment.kind.what, Event::Send(_)))
-        };
-        let inputs = &self.inputs[holder.index()];
-        let silences = inputs.silences(SimTime::ZERO..SimTime::ZERO + self.scenario.duration.0);
-        let first_of_longest = silences
-            .filter(|silence| writes_at(silence.end))
-            .min_by_key(|silence| Reverse(silence.end.saturating_sub(silence.start)))?;
-        Some(inputs.just_after(SimTime::ZERO + first_of_longest.start))
     }
 
     /// A worker has its own moments. Its clock, and every other process, also has those of the workers that do the job.

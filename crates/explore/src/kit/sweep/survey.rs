@@ -8,6 +8,7 @@ use kernel::{ProcessId, SimTime, Span};
 use scenario::facts::{Ending, LockWait};
 use scenario::{Group, Judged, Trial, simulate};
 
+use super::after_loss::Timetable;
 use super::ends::SHORTEST;
 use super::job::whole_job;
 use super::moments::{Kind, Moment, kinds, moments, of_reaper};
@@ -43,6 +44,8 @@ pub(crate) struct Survey {
     pub(super) usual_kinds: Vec<Kind>,
     /// For each process.
     pub(super) inputs: Vec<Inputs>,
+    /// For each process.
+    pub(super) timetables: Vec<Timetable>,
     /// The times in which a worker waits for a lock and neither asks for it nor gets an answer.
     pub(super) between_attempts: Vec<Range<Span>>,
     /// For each process, the one that stands for it: of several equal workers that wait, the first.
@@ -116,6 +119,7 @@ impl Survey {
             moments: Vec::new(),
             usual_kinds: Vec::new(),
             inputs,
+            timetables: Vec::new(),
             between_attempts,
             doing_the_job: doing_the_job(&run.scenario, &workers, holder),
             resolution: SHORTEST,
@@ -134,6 +138,12 @@ impl Survey {
         survey
             .moments
             .retain(|moment| survey.stand_ins.get(moment.kind.who.index()) == Some(&moment.kind.who));
+        survey.timetables = run
+            .topology
+            .members
+            .iter()
+            .map(|member| Timetable::of(member.process, &survey.moments))
+            .collect();
         let distances = survey.moments.windows(2).map(|pair| pair[1].at.saturating_sub(pair[0].at));
         let least = distances.filter(|distance| *distance > Span::ZERO).min().unwrap_or(Span::FOREVER);
         survey.resolution = Span::from_micros(least.as_micros().div_ceil(2)).min(SHORTEST);
