@@ -256,7 +256,7 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
                 (Actor::Reaper(Reaper { servers: service.members(), first, every }), Span::ZERO)
             }
             Group::Others => (service.background_writer(member.process), Span::ZERO),
-            Group::Workers => (workers::worker(scenario, &topology, member), Span::ZERO),
+            Group::Workers => (workers::worker(scenario, &topology, member, &service), Span::ZERO),
             Group::Stores if let Some((journal, _)) = topology.journal_of(member.process) => {
                 let store = named(&scenario.store, |store| &store.name, topology.name(journal));
                 (Actor::Journal(::stores::journal::Node::default()), store.disk_latency.0)

@@ -126,7 +126,12 @@ fn on_failure(word: Option<model::FailureAction>) -> FailureAction {
     }
 }
 
-pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) -> Actor {
+pub(super) fn worker(
+    scenario: &Scenario,
+    topology: &Topology,
+    member: &Member,
+    service: &Service<'_>,
+) -> Actor {
     let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
     let program = worker.program.as_deref().unwrap_or_default();
     let mut locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
@@ -168,13 +173,13 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         protected_by,
         stores: topology.stores.clone(),
         database_stores: stores::in_database(scenario, topology),
-        table: topology.table.map(|table| (table, Service::new(&scenario.lock, topology).members())),
+        table: topology.table.map(|table| (table, service.members())),
         journals: topology.journals.clone(),
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
         reports_jobs_to: match scenario.lock.reaper() {
-            Some(_) => Service::new(&scenario.lock, topology).members().to_vec(),
+            Some(_) => service.members().to_vec(),
             None => Vec::new(),
         },
     };
