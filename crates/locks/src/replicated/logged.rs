@@ -34,7 +34,10 @@ impl Replica for Logged {
         false
     }
 
-    fn on_elected(&mut self, _term: u64, _now: Now, _out: &mut ServiceOutput) {}
+    fn on_elected(&mut self, term: u64, _now: Now, out: &mut ServiceOutput) {
+        // No election announces the first leader, and there are no deadlines to take over.
+        out.note(raft::Note::BecameLeader { term });
+    }
 
     fn on_demoted(&mut self) {}
 

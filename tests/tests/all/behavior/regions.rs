@@ -176,6 +176,18 @@ fn strong_consistency_excludes_the_workers_of_all_regions() {
 }
 
 #[test]
+fn a_strongly_consistent_table_has_a_leader_from_the_start() {
+    for kind in KINDS {
+        let strong = [("lock.nodes", "['east', 'west', 'south']"), ("lock.consistency", "strong")];
+        let run = simulate(&untitled(&job_in_regions(kind), &strong).scenario().unwrap());
+        let terms = run.facts.leader_terms.iter();
+        let terms: Vec<_> =
+            terms.map(|term| (run.topology.name(term.process), term.from, term.until)).collect();
+        assert_eq!(terms, [("east", SimTime::ZERO, None)], "{kind}");
+    }
+}
+
+#[test]
 fn strong_consistency_replaces_a_stated_lag() {
     for kind in KINDS {
         let mut document = untitled(&job_in_regions(kind), &[("lock.lag", "2s")]);
