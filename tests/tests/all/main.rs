@@ -10,7 +10,3 @@ mod listing;
 mod manual;
 mod pictures;
 mod stories;
-
-/// The allocator of the command line, with which simulations are faster.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

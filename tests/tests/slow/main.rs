@@ -14,7 +14,3 @@ mod sampling;
 mod searches;
 mod tolerances;
 mod worlds;
-
-/// The allocator of the command line, with which simulations are faster.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
