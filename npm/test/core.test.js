@@ -40,10 +40,11 @@ test("`fix` needs no range", async () => {
 });
 
 test("`fix` and `search` return the reports of the command line", async () => {
-  const variant = ["billing", "--variant", "unfenced", "--json"];
-  const fixes = await fix(billing, { "fault.a-pause.at": "0s..2s" }, { variant: "unfenced" });
-  assert.deepEqual(fixes, JSON.parse(commandLine("fix", ...variant, "--vary", "fault.a-pause.at=0s..2s")));
-  assert.equal((await run(billing, { variant: "unfenced", set: fixes.fixes[0].set })).verdict.duplicates, 0);
+  const { name, document } = stories.find(({ name }) => name === "kleppmann-gc-pause");
+  const fixes = await fix(document, { "fault.gc.for": "1s..20s" }, { variant: "checked" });
+  assert.deepEqual(fixes, JSON.parse(commandLine("fix", name, "--variant", "checked", "--vary", "fault.gc.for=1s..20s", "--json")));
+  const corrupting = async (set) => (await run(document, { variant: "checked", set })).verdict.corrupting;
+  assert.deepEqual([await corrupting({}), await corrupting(fixes.fixes[0].set)], [1, 0]);
   const { found, faults, verdict, link } = await search(billing, { variant: "unfenced", kinds: ["pause"], faults: 1 });
   assert.ok(found && faults[0].kind === "pause" && verdict.corrupting > 0 && link.startsWith("#v=1&"));
   const none = await search(billing, { kinds: ["clock-jump"], faults: 1, budget: 100 });

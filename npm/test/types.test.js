@@ -92,7 +92,7 @@ test("every scenario has its golden trace, and all JSON matches its type", async
   const { document } = stories.find(({ name }) => name === "billing");
   checkType(types, seen, await odds(document, vary), "Odds", "odds");
   checkType(types, seen, await odds(document, { ...vary, "fault.a-pause.for": "1s..2s" }), "Odds", "odds");
-  checkType(types, seen, await fix(document, vary, { variant: "unfenced" }), "Fixes", "fix");
+  checkType(types, seen, await fix(stories.find(({ name }) => name === "redis").document, vary), "Fixes", "fix");
   // Some of its cells have a second result.
   checkType(types, seen, await fix(stories.find(({ name }) => name === "redis-failover").document), "Fixes", "fix");
   checkType(types, seen, await search(document, { variant: "unfenced" }), "SearchResult", "search");

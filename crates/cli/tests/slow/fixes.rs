@@ -11,7 +11,7 @@ fn json(text: &str) -> Value {
 #[test]
 fn the_first_protection_prevents_the_harm() {
     let vary = ["--vary", "fault.a-pause.at=0s..6s"];
-    let args = [["fix", "billing", "--variant", "unfenced"].as_slice(), &vary].concat();
+    let args = [["fix", "redis"].as_slice(), &vary].concat();
     let fixes = json(&good(&[args.as_slice(), &["--json"]].concat()));
     assert!(fixes["harm"].as_f64().expect("a number") > 0.0);
     let first = &fixes["fixes"][1];
@@ -23,8 +23,8 @@ fn the_first_protection_prevents_the_harm() {
     let set: Vec<String> = set
         .flat_map(|(path, value)| ["--set".to_owned(), format!("{path}={}", value.as_str().expect("text"))])
         .collect();
-    assert!(table.contains(&set.join(" ")), "{table}");
-    let mut args = vec!["odds", "billing", "--variant", "unfenced", "--json"];
+    assert!(table.replace('\'', "").contains(&set.join(" ")), "without the shell's quotes: {table}");
+    let mut args = vec!["odds", "redis", "--json"];
     args.extend(vary);
     args.extend(set.iter().map(String::as_str));
     assert_eq!(json(&good(&args))["harm"], 0.0);

@@ -285,7 +285,8 @@ fn a_job_that_outlasts_the_takeover_goal_needs_renewals_and_a_short_lease() {
 
 #[test]
 fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
-    let fixes = listed(&document("late-heartbeat", &[("store.db.host", "db")]));
+    // The search takes time in proportion to the lease, and two hours are already six times the run.
+    let fixes = listed(&document("late-heartbeat", &[("store.db.host", "db"), ("lock.ttl", "2h")]));
     let kinds = fixes.fixes.iter().map(|fix| fix.remedies[0].kind);
     let of_sweeper: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
     assert_eq!(of_sweeper, [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck]);
