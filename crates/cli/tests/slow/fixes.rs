@@ -1,6 +1,7 @@
 //! Tests of `fencepost fix` and `fencepost search`.
 
 use crate::common::{bad, fencepost, good};
+use document::{Path, ValueChange};
 use scenario::link::Link;
 use serde_json::Value;
 
@@ -20,10 +21,12 @@ fn the_first_protection_prevents_the_harm() {
     let table = good(&args);
     assert!(table.contains(first["name"].as_str().expect("a name")), "{table}");
     let set = first["set"].as_object().expect("the changes").iter();
-    let set: Vec<String> = set
-        .flat_map(|(path, value)| ["--set".to_owned(), format!("{path}={}", value.as_str().expect("text"))])
-        .collect();
-    assert!(table.replace('\'', "").contains(&set.join(" ")), "without the shell's quotes: {table}");
+    let changes: Vec<ValueChange> =
+        set.map(|(path, value)| ValueChange::new(Path::parse(path), value.as_str().expect("text"))).collect();
+    let options: Vec<String> = changes.iter().map(ValueChange::option).collect();
+    assert!(table.contains(&options.join(" ")), "{table}");
+    let set: Vec<String> =
+        changes.iter().map(|change| format!("--set={}={}", change.path, change.value)).collect();
     let mut args = vec!["odds", "redis", "--json"];
     args.extend(vary);
     args.extend(set.iter().map(String::as_str));
